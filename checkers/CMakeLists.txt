@@ -65,7 +65,7 @@ clew_library(clew_checkers
     registers/register_stream.cpp
     registers/repeated_values.cpp
     registers/zones.cpp
-  LATER drain.cpp fencing.cpp presence.cpp same_order.cpp watch_order.cpp watch_writes.cpp
+  LATER drain.cpp eventual_set.cpp fencing.cpp presence.cpp same_order.cpp watch_order.cpp watch_writes.cpp
   USES clew_harness)
 set_source_files_properties(engines/frontier.cpp registers/lazy_calls.cpp registers/lazy_register.cpp
   PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

@@ -16,6 +16,7 @@ clew_library(clew_formats HOT
     lines.cpp
     missing_processes.cpp
     poll_results.cpp
+    porcupine_fields.cpp
     porcupine_operations.cpp
     processes.cpp
     quick_edn.cpp

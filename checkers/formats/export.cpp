@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 #include <span>
+#include <utility>
 
 #include "checkers/formats/edn.h"
 #include "harness/error.h"
@@ -75,54 +76,26 @@ bool are_appends_at_one_time(const std::vector<Op>& ops) {
          std::ranges::any_of(ops, appends);
 }
 
-Exported to_edn(const std::vector<Op>& ops) {
-  Exported exported;
-  std::span<const Op> rest = ops;
-  if (ops.size() > 1 && ops[0].time > Nanos::min() && are_appends_at_one_time(ops)) {
-    Op first = ops[0];
-    --first.time;  // Nothing ends before it either way.
-    append_event(exported.text, first);
-    rest = rest.subspan(1);
-  }
-  for (const Op& op : rest) append_event(exported.text, op);
-  return exported;
-}
-
-Exported to_jsonl(const std::vector<Op>& ops) {
-  Exported exported;
-  for (const Op& op : ops) {
-    append_history_line(exported.text, op);
-    if (may_pass_for_tuple(op)) exported.text.insert(exported.text.size() - 2, ",\"key\":null");
-  }
-  return exported;
+void append_jsonl_event(std::string& out, const Op& op) {
+  append_history_line(out, op);
+  if (may_pass_for_tuple(op)) out.insert(out.size() - 2, ",\"key\":null");
 }
 
 // Porcupine's key-value lines know invocations and answers alone: of a call that failed
 // nothing is written, of one with an unknown outcome only that it began.
 class Porcupine {
  public:
-  explicit Porcupine(const std::vector<Op>& ops) : history_(ops) {}
+  std::vector<std::string> lost() const { return {lost_.begin(), lost_.end()}; }
 
-  Exported write() {
-    for (std::size_t i = 0; i < history_.ops().size(); ++i) take(i);
-    for (const std::string& what : lost_) exported_.lost.push_back(what);
-    return std::move(exported_);
-  }
-
- private:
-  void take(std::size_t i) {
-    const Op& op = history_.ops()[i];
+  void append(std::string& out, const Op& op, const Op* completion) {
     if (op.process < 0) return note("events of the nemesis");
     if (op.kind == Kind::fail) return note("operations that failed");
     if (op.kind == Kind::info) return note("the completions of operations with an unknown outcome");
-    const std::size_t end = history_.completion(i);
-    if (op.kind == Kind::invoke && end != History::none && history_.ops()[end].kind == Kind::fail)
-      return;
+    if (completion != nullptr && completion->kind == Kind::fail) return;
     need(op);
     note("index and time (the order is kept)");
     if (!op.node.empty()) note("nodes");
     if (!op.error.empty()) note("errors");
-    std::string& out = exported_.text;
     out += "{:process " + std::to_string(op.process) +
            ", :type :" + std::string(to_string(op.kind)) + ", :f :" + op.f + ", :key ";
     append_edn_string(out, op.key);
@@ -131,7 +104,8 @@ class Porcupine {
     out += "}\n";
   }
 
-  void need(const Op& op) const {
+ private:
+  static void need(const Op& op) {
     const std::string event = "event " + std::to_string(op.index) + ": porcupine holds ";
     if (op.f != "get" && op.f != "put" && op.f != "append")
       throw UsageError(event + "get, put and append alone, not '" + excerpt(op.f) +
@@ -143,22 +117,43 @@ class Porcupine {
 
   void note(const char* what) { lost_.insert(what); }
 
-  History history_;
-  Exported exported_{};
-  std::set<std::string> lost_{};
+  std::set<std::string_view> lost_{};
 };
 
 }  // namespace
 
+std::vector<std::string> export_events(const EventStream& events, Format format,
+                                       const std::function<void(std::string_view)>& sink) {
+  if (format == Format::plume) throw UsageError("Plume's format is only read; write jsonl or edn");
+  if (format == Format::jepsen_log)
+    throw UsageError("console logs of Jepsen are only read; write edn, which Jepsen reads");
+  Porcupine porcupine;
+  std::string line;
+  events([&](const Op& op, const Op* completion) {
+    line.clear();
+    if (format == Format::jsonl) append_jsonl_event(line, op);
+    if (format == Format::edn) append_event(line, op);
+    if (format == Format::porcupine) porcupine.append(line, op, completion);
+    sink(line);
+  });
+  return porcupine.lost();
+}
+
 Exported export_history(const std::vector<Op>& ops, Format format) {
-  switch (format) {
-    case Format::jsonl: return to_jsonl(ops);
-    case Format::edn: return to_edn(ops);
-    case Format::porcupine: return Porcupine(ops).write();
-    case Format::plume: throw UsageError("Plume's format is only read; write jsonl or edn");
-    case Format::jepsen_log: break;
+  Exported exported;
+  std::span<const Op> rest = ops;
+  if (format == Format::edn && ops.size() > 1 && ops[0].time > Nanos::min() &&
+      are_appends_at_one_time(ops)) {
+    Op first = ops[0];
+    --first.time;  // Nothing ends before it either way.
+    append_event(exported.text, first);
+    rest = rest.subspan(1);
   }
-  throw UsageError("console logs of Jepsen are only read; write edn, which Jepsen reads");
+  const History pairs = format == Format::porcupine ? History(ops) : History();
+  exported.lost =
+      export_events(format == Format::porcupine ? paired_events(pairs) : unpaired_events(rest),
+                    format, [&](std::string_view line) { exported.text += line; });
+  return exported;
 }
 
 }  // namespace clew

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "checkers/formats/import.h"
+#include "harness/io/event_stream.h"
 
 namespace clew {
 
@@ -15,5 +16,10 @@ struct Exported {
 // Writes events in a format, in the order given. Throws UsageError where the
 // format cannot hold an event at all, or is one that is only read.
 Exported export_history(const std::vector<Op>& ops, Format format);
+
+// The same line by line, for events that do not all have one time. Porcupine's format needs them
+// paired. Returns Exported::lost.
+std::vector<std::string> export_events(const EventStream& events, Format format,
+                                       const std::function<void(std::string_view)>& sink);
 
 }  // namespace clew

@@ -32,8 +32,9 @@ std::string_view to_string(Format format) {
   return "";
 }
 
-ImportOptions import_options(std::string_view fail_means, bool independent) {
-  ImportOptions options{.independent = independent};
+ImportOptions import_options(std::string_view fail_means, bool independent,
+                             std::string_view fields) {
+  ImportOptions options{.independent = independent, .fields = PorcupineFields(fields)};
   if (!fail_means.empty())
     options.fail_means = fail_means == "absent" ? FailMeans::absent : FailMeans::observed;
   return options;
@@ -63,9 +64,10 @@ Imported import_history(std::string& text, const ImportOptions& options) {
   // Lines of an old Mac. In EDN line ends are white space like any other.
   if (format != Format::edn && format != Format::porcupine && text.find('\n') == text.npos)
     std::replace(text.begin(), text.end(), '\r', '\n');
+  if (format != Format::jsonl && !options.fields.empty()) throw UsageError(idle_fields);
   Imported imported;
   if (format == Format::jsonl) {
-    imported = import_jsonl(text, options.limits);
+    imported = import_jsonl(text, options);
   } else if (format == Format::jepsen_log) {
     imported =
         import_jepsen_log(text, options.fail_means.value_or(FailMeans::observed), options.limits);

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "checkers/fail_means.h"
+#include "checkers/formats/porcupine_fields.h"
 #include "harness/history.h"
 #include "harness/io/read_limits.h"
 
@@ -34,6 +35,7 @@ struct ImportOptions {
   bool independent = false;
   std::optional<Format> format{};  // Absent: found out from the text.
   ReadLimits limits{};
+  PorcupineFields fields{};
 };
 
 // Whether values are the tuples [key value] of jepsen.independent.
@@ -71,7 +73,8 @@ struct Imported {
 };
 
 // The options as they are typed: `fail_means` is "absent", "observed" or empty.
-ImportOptions import_options(std::string_view fail_means, bool independent);
+ImportOptions import_options(std::string_view fail_means, bool independent,
+                             std::string_view fields);
 
 // --fail-means absent: no failure is an observation.
 void forget_refusals(std::vector<Op>& ops);

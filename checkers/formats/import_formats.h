@@ -17,7 +17,10 @@
 
 namespace clew {
 
-Imported import_jsonl(std::string& text, const ReadLimits& limits);
+Imported import_jsonl(std::string& text, const ImportOptions& options);
+inline constexpr const char* idle_fields =
+    "--fields applies to Porcupine's operations in JSON, which have an Input and a Call; leave it "
+    "out, or map those too, as in start=call";
 bool is_jepsen_log(std::string_view text);
 Imported import_jepsen_log(std::string_view text, FailMeans fail_means, const ReadLimits& limits);
 Imported import_edn(std::string_view text, const ImportOptions& options);

@@ -163,7 +163,8 @@ class PlainEvent {
 // One object after another becomes an event: a line each, indented, or the items of an array.
 class JsonlHistory {
  public:
-  explicit JsonlHistory(const ReadLimits& limits) : limits_(limits) {}
+  explicit JsonlHistory(const ImportOptions& options)
+      : limits_(options.limits), has_fields_(!options.fields.empty()), operations_(options.fields) {}
 
   Imported read(std::string& text) {
     const std::size_t size = text.size();
@@ -269,9 +270,13 @@ class JsonlHistory {
   // False if the quick reader does not take it and the plain one is not `allowed` to.
   bool event(std::string_view text, bool allowed) {
     limits_.check_at(at_, next_look_);
-    if (imported_.ops.empty() && (!operations_.empty() || PorcupineOperations::is_one(text))) {
+    if (imported_.ops.empty() && (!operations_.empty() || operations_.is_one(text))) {
       if (allowed) operations_.add(text, number_);
       return allowed;
+    }
+    if (has_fields_) {
+      if (allowed) throw UsageError(idle_fields);
+      return false;
     }
     make_room(imported_.ops, at_, text_.size());
     Op& op = imported_.ops.emplace_back();
@@ -384,13 +389,14 @@ class JsonlHistory {
   }
 
   const ReadLimits& limits_;
+  const bool has_fields_;
   std::size_t next_look_ = 1 << 16;  // A small file is read whole, whatever the limits.
   Imported imported_{.format = Format::jsonl,
                      .may_have_triples = false,
                      .indexes_are_places = true,
                      .verbatim = true};
   EventReader quick_{};
-  PorcupineOperations operations_{};
+  PorcupineOperations operations_;
   Processes processes_{};
   std::map<std::string, std::size_t> unknown_{};
   std::map<std::string, std::ptrdiff_t> odd_keys_{};
@@ -411,8 +417,8 @@ class JsonlHistory {
 
 }  // namespace
 
-Imported import_jsonl(std::string& text, const ReadLimits& limits) {
-  return JsonlHistory(limits).read(text);
+Imported import_jsonl(std::string& text, const ImportOptions& options) {
+  return JsonlHistory(options).read(text);
 }
 
 }  // namespace clew

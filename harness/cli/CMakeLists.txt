@@ -63,6 +63,7 @@ clew_library(clew_cli
     check/large_transactions.cpp
     check/long_messaging.cpp
     check/packed_check.cpp
+    exported_history.cpp
     options/completion.cpp
     options/recorded_arguments.cpp
     options/run_command.cpp

@@ -166,6 +166,22 @@ void write_output(const std::string& output, const std::string& text) {
     throw EnvironmentError(errno_text("write(standard output)", errno));
 }
 
+void write_output(const std::string& output,
+                  const std::function<void(const OutputSink&)>& produce) {
+  const auto gather = [&](const std::function<void(const std::string&)>& flush) {
+    constexpr std::size_t piece_bytes = std::size_t{64} << 10;
+    std::string pieces;
+    produce([&](std::string_view piece) {
+      if ((pieces += piece).size() < piece_bytes) return;
+      flush(pieces);
+      pieces.clear();
+    });
+    flush(pieces);
+  };
+  if (output == "-") return gather([&](const std::string& text) { write_output(output, text); });
+  write_named_file(output, [&](const OutputSink& sink) { gather(sink); });
+}
+
 void tell_lost(const std::string& input, const std::vector<std::string>& lost, const Voice& voice) {
   const std::string told = join(lost, "; ");
   if (!told.empty() && !voice.quiet)

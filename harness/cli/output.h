@@ -36,6 +36,8 @@ bool is_standard_output(const std::filesystem::path& path);
 
 // write_named_file(), except that "-" is standard output.
 void write_output(const std::string& output, const std::string& text);
+// The same for many small pieces, which it gathers.
+void write_output(const std::string& output, const std::function<void(const OutputSink&)>& produce);
 
 // One line on stderr, if anything was lost on the way from `input`.
 void tell_lost(const std::string& input, const std::vector<std::string>& lost, const Voice& voice);

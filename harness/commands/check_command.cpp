@@ -95,7 +95,7 @@ int check_input(const Invocation& call, CheckArguments check, const std::string&
     guard_input(input == "-" ? std::string(standard_input) : file->string());
     if (check.expect == "promised" && typed("expect"))
       throw UsageError("--expect promised: " + input +
-                       " is a history, and only a run knows what its system promises");
+                       " is a history, and only a run knows what its system promises; name a model, such as stale-reads");
     if (call.voice.report_max_mb != Voice().report_max_mb && typed("report-max-mb") &&
         check.inputs.size() == 1)
       throw UsageError("--report-max-mb: " + input + " is a history, and only a run gets a report");
@@ -116,7 +116,13 @@ int check_input(const Invocation& call, CheckArguments check, const std::string&
   if (check.initial && typed("initial"))
     throw UsageError("--initial: the keys of a run start empty; to check it otherwise, give " +
                      dir.file("history.jsonl").string());
+  if (!check.fields.empty() && typed("fields"))
+    throw UsageError("--fields: applies to Porcupine's operations, not to a run");
+  if (check.expects_less())
+    throw UsageError("--expect " + check.expect + ": a run takes linearizable or promised; to check it otherwise, give " +
+                     dir.file("history.jsonl").string());
   check.independent = false;
+  check.fields.clear();
   check.initial.reset();
   return check_run(check, call.voice, dir, stop);
 }
@@ -131,6 +137,16 @@ void check_model_command(const CheckArguments& check) {
   refuse(!check.isolation.empty(), "--isolation");
   refuse(check.initial.has_value(), "--initial");
   refuse(!check.certificate.empty(), "--certificate");
+}
+
+void check_expectation(CheckArguments& check) {
+  if (check.expects_less() && !check.certificate.empty())
+    throw UsageError("--certificate: clew-verify knows no --expect " + check.expect + "; leave one out");
+  if (check.expect != "eventual") return;
+  if ((!check.model.empty() && check.model != "set") || !check.workload.empty() ||
+      !check.model_command.empty() || !check.isolation.empty() || check.initial)
+    throw UsageError("--expect eventual: applies to --model set only, which starts empty");
+  check.model = "set";
 }
 
 class CheckCommand final : public Subcommand {
@@ -162,7 +178,7 @@ class CheckCommand final : public Subcommand {
                 "run's own, or strict-serializable");
     options.flag("--allow-negative-balances", check_.negative_balances,
                  "with --model bank: allow an account to be overdrawn");
-    options.add_import(check_.fail_means, check_.independent);
+    options.add_import(check_.fail_means, check_.independent, check_.fields);
     options.add("--initial", &initial_, "VALUE",
                 "the initial value of each register, key or counter in JSON or EDN, such as 0. For "
                 "a bank, it is the total of all balances; default: nil, or 0 for a counter");
@@ -175,8 +191,10 @@ class CheckCommand final : public Subcommand {
         .repeated();
     options
         .add("--expect", &check_.expect, "PROMISE",
-             "the consistency model to check, as for clew test; default: the run's own choice")
-        .one_of({"linearizable", "promised"});
+             "the consistency model to check. A run takes promised, as for clew test. A history "
+             "file takes one of the weaker models, of which eventual is for a set that may be stale "
+             "but loses no element; default: the run's own choice, or linearizable")
+        .one_of({"linearizable", "promised", "session-order", "stale-reads", "lost-writes", "eventual"});
     options.add("--svg", &check_.svg, "FILE",
                 "draw the counterexample as an SVG image in this file");
     limits_.declare(options);
@@ -195,6 +213,8 @@ class CheckCommand final : public Subcommand {
     check_.check = limits_.limits();
     (void)parse_gates(check_.gates);
     check_proof_options(check_);
+    check_expectation(check_);
+    (void)PorcupineFields(check_.fields);
     if (options.given("--model-command")) check_model_command(check_);
     if (check_.negative_balances && check_.model != "bank")
       throw UsageError("--allow-negative-balances: applies to --model bank only");

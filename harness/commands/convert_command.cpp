@@ -1,9 +1,5 @@
-#include <cstdio>
-
-#include "checkers/formats/export.h"
 #include "checkers/formats/import.h"
-#include "checkers/formats/poll_results.h"
-#include "harness/cli/output.h"
+#include "harness/cli/exported_history.h"
 #include "harness/cli/subcommand.h"
 #include "harness/error.h"
 #include "harness/io/input.h"
@@ -46,47 +42,27 @@ class ConvertCommand final : public Subcommand {
     options.add("--from", &from_, "FORMAT", "the input format; default: detected from the contents")
         .one_of({"jsonl", "edn", "porcupine", "jepsen-log", "plume"});
     options.add("--to", &to_, "FORMAT", "the output format").one_of({"jsonl", "edn", "porcupine"});
-    options.add_import(fail_means_, independent_);
+    options.add_import(fail_means_, independent_, fields_);
   }
 
   int run(const Invocation& call) override {
     guard_memory();
     const Format to = format_named(to_);
-    ImportOptions options = import_options(fail_means_, independent_);
+    ImportOptions options = import_options(fail_means_, independent_, fields_);
     if (!from_.empty()) options.format = format_named(from_);
     if (call.voice.json && !call.from_file("json") && to != Format::jsonl && output_ == "-")
       throw UsageError("--json: --to " + to_ + " writes no JSON; leave out one of the two");
     const std::string input = file_to_convert(input_);
     const std::string shown = input == "-" ? std::string(standard_input) : input;
     guard_input(shown);
-    std::string text = read_input(input);
-    std::vector<std::string> lost;
-    std::vector<std::string> notes;
-    Exported exported;
-    try {
-      Imported imported = import_history(text, options);
-      complete_poll_results(imported, input);
-      lost = std::move(imported.lost);
-      notes = std::move(imported.notes);
-      if (!imported.names.empty()) lost.push_back("the names of clients: " + imported.names);
-      if (imported.cut) lost.emplace_back(lost_by_cut);
-      if (to == Format::jsonl) {  // Who went on after an unknown outcome is one client there.
-        for (Op& op : imported.ops)
-          if (const auto heir = imported.heirs.find(op.process); heir != imported.heirs.end())
-            op.process = heir->second;
-      }
-      exported = export_history(imported.ops, to);
-    } catch (const UsageError& e) { throw UsageError(shown + ": " + e.what()); }
-    lost.insert(lost.end(), exported.lost.begin(), exported.lost.end());
-    write_output(output_, exported.text);
-    tell_lost(shown, lost, call.voice);
-    for (const std::string& note : notes)
-      if (!call.voice.quiet) std::fprintf(stderr, "clew: %s: %s\n", shown.c_str(), note.c_str());
+    ExportedHistory history = ExportedHistory::of_file(input, options, shown);
+    if (to == Format::jsonl) history.restore_clients();
+    history.write(to, output_, call.voice);
     return 0;
   }
 
  private:
-  std::string input_{}, output_ = "-", from_{}, to_ = "jsonl", fail_means_{};
+  std::string input_{}, output_ = "-", from_{}, to_ = "jsonl", fail_means_{}, fields_{};
   bool independent_ = false;
 };
 

@@ -6,6 +6,7 @@ clew_library(clew_io HOT
     base64.cpp
     event_batches.cpp
     event_reader.cpp
+    event_stream.cpp
     history_file.cpp
     history_parts.cpp
     input.cpp

@@ -31,15 +31,11 @@ void add_text(std::string& line, const std::string& text) {
 
 }  // namespace
 
-std::string operations_csv(const History& history) {
-  std::string out =
-      "index,process,node,f,key,asked,outcome,answer,error,invoked_ns,ended_ns,took_ns\r\n";
-  const auto ops = history.ops();
-  for (std::size_t i = 0; i < ops.size(); ++i) {
-    const Op& op = ops[i];
-    if (op.process == nemesis_process || op.kind != Kind::invoke) continue;
-    const std::size_t at = history.completion(i);
-    const Op* end = at == History::none ? nullptr : &ops[at];
+void write_operations_csv(const EventStream& paired,
+                          const std::function<void(std::string_view)>& sink) {
+  sink("index,process,node,f,key,asked,outcome,answer,error,invoked_ns,ended_ns,took_ns\r\n");
+  paired([&](const Op& op, const Op* end) {
+    if (op.process == nemesis_process || op.kind != Kind::invoke) return;
     const auto json = [](const Value& value) { return value.is_nil() ? "" : to_json(value); };
     std::string line = std::to_string(op.index);
     add_field(line, std::to_string(op.process));
@@ -53,9 +49,8 @@ std::string operations_csv(const History& history) {
     add_field(line, std::to_string(op.time.count()));
     add_field(line, end == nullptr ? "" : std::to_string(end->time.count()));
     add_field(line, end == nullptr ? "" : std::to_string((end->time - op.time).count()));
-    out += line + "\r\n";
-  }
-  return out;
+    sink(line += "\r\n");
+  });
 }
 
 }  // namespace clew

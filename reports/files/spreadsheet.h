@@ -1,8 +1,9 @@
 #pragma once
 
-#include <string>
+#include <functional>
+#include <string_view>
 
-#include "harness/history.h"
+#include "harness/io/event_stream.h"
 
 namespace clew {
 
@@ -10,6 +11,7 @@ namespace clew {
 // a line in order of invocation, under a line of names. Times are nanoseconds since the
 // start of the run; `ended_ns` and `took_ns` are empty if it never came back. Values are JSON.
 // Text that a spreadsheet would take for a formula gets an apostrophe in front.
-std::string operations_csv(const History& history);
+void write_operations_csv(const EventStream& paired,
+                          const std::function<void(std::string_view)>& sink);
 
 }  // namespace clew

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <concepts>
 #include <map>
-#include <set>
 #include <string>
 #include <utility>
 
@@ -92,8 +91,6 @@ class Trace {
   void finish() { sink_(text_ + "\n]}\n"); }
 
  private:
-  static constexpr std::size_t piece_bytes = std::size_t{64} << 10;
-
   static JsonMembers event(std::string_view phase, int group) {
     JsonMembers members;
     members.text("ph", phase).number("pid", group);
@@ -102,7 +99,6 @@ class Trace {
   void add(const JsonMembers& members) {
     text_ += std::exchange(separator_, ",\n");
     members.append_to(text_);
-    if (text_.size() < piece_bytes) return;
     sink_(text_);
     text_.clear();
   }
@@ -120,20 +116,17 @@ std::string title(const Op& op) {
   return text.size() <= most ? text : text.substr(0, most) + "...";
 }
 
-void add_operations(Trace& trace, const History& history, Nanos end) {
-  const auto ops = history.ops();
+void add_operations(Trace& trace, const EventStream& paired, const History& history, Nanos end) {
   ClientLanes lanes(history);
-  std::vector<std::set<std::int64_t>> in_lane;  // Clients.
-  for (std::size_t i = 0; i < ops.size(); ++i) {
-    const Op& op = ops[i];
-    if (op.process == nemesis_process) continue;
+  std::vector<std::pair<std::int64_t, std::int64_t>> in_lane;  // The lowest and highest client.
+  paired([&](const Op& op, const Op* answer) {
+    if (op.process == nemesis_process) return;
     const std::uint32_t lane = lanes.of(op.process);
-    if (lane == in_lane.size()) in_lane.emplace_back();
-    in_lane[lane].insert(history.client(op.process));
+    const std::int64_t client = history.client(op.process);
+    if (lane == in_lane.size()) in_lane.emplace_back(client, client);
+    in_lane[lane] = {std::min(in_lane[lane].first, client), std::max(in_lane[lane].second, client)};
     if (op.kind == Kind::info) lanes.retired(lane);
-    if (op.kind != Kind::invoke) continue;
-    const std::size_t at = history.completion(i);
-    const Op* answer = at == History::none ? nullptr : &ops[at];
+    if (op.kind != Kind::invoke) return;
     JsonMembers args;
     args.number("index", op.index).number("process", op.process);
     args.text_if_any("key", op.key).text_if_any("node", op.node);
@@ -143,11 +136,11 @@ void add_operations(Trace& trace, const History& history, Nanos end) {
     if (answer != nullptr) args.text_if_any("error", answer->error);
     trace.span(clients, lane, title(op), to_string(answer == nullptr ? Kind::info : answer->kind),
                op.time, answer == nullptr ? end : answer->time, args);
-  }
+  });
   for (std::size_t lane = 0; lane < in_lane.size(); ++lane)
     trace.name_track(clients, lane,
-                     "client " + std::to_string(*in_lane[lane].begin()) +
-                         (in_lane[lane].size() > 1 ? " and others" : ""));
+                     "client " + std::to_string(in_lane[lane].first) +
+                         (in_lane[lane].second > in_lane[lane].first ? " and others" : ""));
 }
 
 void add_faults(Trace& trace, const std::vector<FaultRecord>& faults, Nanos end) {
@@ -181,18 +174,19 @@ void add_leaders(Trace& trace, const std::vector<LeaderSpan>& leaders) {
 
 }  // namespace
 
-void write_chrome_trace(const History& history, const std::vector<FaultRecord>& faults,
+void write_chrome_trace(const EventStream& paired, const History& outline,
+                        const std::vector<FaultRecord>& faults,
                         const std::vector<LeaderSpan>& leaders,
                         const std::function<void(std::string_view)>& sink) {
   Nanos end{};
-  for (const Op& op : history.ops()) end = std::max(end, op.time);
+  for (const Op& op : outline.ops()) end = std::max(end, op.time);
   for (const FaultRecord& fault : faults)
     if (fault.healed != never) end = std::max(end, fault.healed);
   Trace trace(sink);
   trace.name_group(clients, "clients");
   trace.name_group(faults_group, "faults");
   trace.name_group(leaders_group, "leaders");
-  add_operations(trace, history, end);
+  add_operations(trace, paired, outline, end);
   add_faults(trace, faults, end);
   add_leaders(trace, leaders);
   trace.finish();

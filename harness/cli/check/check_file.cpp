@@ -16,6 +16,7 @@
 #include "harness/cli/check/check_workload.h"
 #include "harness/cli/check/large_transactions.h"
 #include "harness/cli/check/proofs.h"
+#include "harness/cli/check/transaction_models.h"
 #include "harness/cli/deliver.h"
 #include "harness/cli/shell.h"
 #include "harness/error.h"
@@ -47,6 +48,7 @@ void refuse_idle_options(const CheckArguments& check, const std::string& path,
     std::vector<std::string> words{"clew", "convert", path};
     if (!check.fail_means.empty()) words.insert(words.end(), {"--fail-means", check.fail_means});
     if (check.independent) words.emplace_back("--independent");
+    if (!check.fields.empty()) words.insert(words.end(), {"--fields", check.fields});
     throw UsageError("--certificate: " + path +
                      " is not in clew's own format; convert it first: " + shell_command(words));
   }
@@ -64,6 +66,15 @@ void fit_options_to_plume(CheckArguments& check) {
   if (check.model.empty() && check.workload.empty()) check.model = "rw-register";
 }
 
+void use_expectation(Results& results, const CheckArguments& check) {
+  const std::optional<Guaranteed> level = guaranteed(check.expect);
+  if (!level || !check.expects_less()) return;
+  if (is_transaction_model(check.model) || is_transaction_model(check.workload))
+    throw UsageError("--expect: for transactions, name a weaker level with --isolation");
+  results.promise = {.level = *level, .words = "--expect " + check.expect + " allows that"};
+  results.expects_promised = true;
+}
+
 }  // namespace
 
 int check_file(const CheckArguments& check, const Voice& voice, const std::string& path,
@@ -77,17 +88,18 @@ int check_file(const CheckArguments& check, const Voice& voice, const std::strin
 int check_file(CheckArguments check, const Voice& voice, const std::string& path,
                const std::stop_token& stop, const UseResults& use) {
   (void)asked_for(check);  // Bad options are refused before the file is read.
-  ImportOptions options = import_options(check.fail_means, check.independent);
+  ImportOptions options = import_options(check.fail_means, check.independent, check.fields);
   options.limits = read_limits_of(check.check, stop);
   const std::string command = check_command_for(check, path);
   std::string text;
   std::optional<Results> large;
-  const bool built_in =
-      check.model_command.empty();  // The quick readers choose a model themselves.
-  if (built_in) large = check_large_file(check, path, options.limits, voice.json);
+  const bool built_in = check.model_command.empty();
+  // The quick readers choose a model themselves.
+  const bool is_usual = built_in && !check.expects_less() && check.fields.empty();
+  if (is_usual) large = check_large_file(check, path, options.limits, voice.json);
   std::string read_whole;  // A warning.
   try {
-    if (!large && built_in) large = check_long_file(check, voice, path, options.limits);
+    if (!large && is_usual) large = check_long_file(check, voice, path, options.limits);
   } catch (const NotStreamable& why) {
     read_whole = "this long history was read into memory: " + std::string(why.what());
   }
@@ -102,7 +114,7 @@ int check_file(CheckArguments check, const Voice& voice, const std::string& path
   };
   if (!large) {
     text = reading([&] { return read_input(path, options.limits); });
-    if (built_in) large = check_large_text(check, text, options.limits, voice.json);
+    if (is_usual) large = check_large_text(check, text, options.limits, voice.json);
   }
   if (large) {
     large->clew_version = CLEW_VERSION;
@@ -144,6 +156,7 @@ int check_file(CheckArguments check, const Voice& voice, const std::string& path
   results.workload = chosen.name;
   results.clew_version = CLEW_VERSION;
   use_gates(results, check);
+  use_expectation(results, check);
   results.check_command = command;
   if (!read_whole.empty()) results.warnings.push_back(read_whole);
   if (imported.cut) results.warnings.emplace_back(cut_file_warning);

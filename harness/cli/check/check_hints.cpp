@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <string>
 
+#include "checkers/eventual_set.h"
 #include "checkers/explain/type_note.h"
 #include "checkers/models/initial_value.h"
 #include "checkers/transactions/from_ops.h"
@@ -43,9 +44,27 @@ void add_initial_hint(Results& results, const txn::TxnHistory& history) {
       " If the keys start with " + value + ", add --initial " + shell_word(value) + ".";
 }
 
+static void add_set_staleness(Results& results, const History& history, const CheckArguments& check,
+                       const std::stop_token& stop) {
+  const Verdict& first = results.verdicts.front();
+  if (first.model != "set") return;
+  if (check.expect == "eventual") {
+    if (results.sentence.find(first.reason) == std::string::npos)
+      results.sentence += " " + first.reason;
+    return;
+  }
+  const auto fits = [](const Op& op) { return op.process < 0 || op.f == "add" || op.f == "read"; };
+  if (first.outcome != Outcome::invalid || !std::ranges::all_of(history.ops(), fits)) return;
+  const Verdict eventual = eventual_set()->check(history, check.check, stop);
+  results.sentence += " " + eventual.reason;
+  if (eventual.outcome == Outcome::valid && !check.expects_less())
+    results.sentence += " If reads may be stale, add --expect eventual.";
+}
+
 void add_hints(Results& results, const History& history, const CheckArguments& check,
                FailMeans fail_means, Tuples tuples, const std::stop_token& stop) {
-  if (results.outcome != Outcome::invalid) return;
+  add_set_staleness(results, history, check, stop);
+  if (results.outcome != Outcome::invalid || check.expects_less()) return;
   if (results.verdicts.front().model == "rw-register" && !check.initial)
     add_initial_hint(results, txn::from_ops(history.ops(), Datatype::rw_register));
   if (is_transaction_model(results.verdicts.front().model)) return;

@@ -44,6 +44,7 @@ std::string check_command_for(const CheckArguments& check, const std::string& wh
   if (check.initial) words.insert(words.end(), {"--initial", *check.initial});
   add("--fail-means", check.fail_means);
   if (check.independent) words.emplace_back("--independent");
+  add("--fields", check.fields);
   if (check.key) add("--key", *check.key);
   for (const std::string& gate : check.gates) words.insert(words.end(), {"--gate", gate});
   add("--expect", check.expect);

@@ -5,6 +5,7 @@
 
 #include "checkers/directories/by_family.h"
 #include "checkers/drain.h"
+#include "checkers/eventual_set.h"
 #include "checkers/messaging/log_steps.h"
 #include "checkers/models/initial_value.h"
 #include "checkers/models/models.h"
@@ -48,6 +49,18 @@ class ModelAlone final : public Workload {
   Value initial_;
 };
 
+// Likewise for --expect eventual.
+class EventualSetAlone final : public Workload {
+ public:
+  std::vector<Verb> verbs() const override { return {usual_verb("add"), usual_verb("read")}; }
+  Gen load() override { return nullptr; }
+  std::vector<std::unique_ptr<Checker>> checkers() const override {
+    std::vector<std::unique_ptr<Checker>> checkers;
+    checkers.push_back(eventual_set());
+    return checkers;
+  }
+};
+
 // Likewise for --model-command, with the operations that occur in `ops`.
 class CommandAlone final : public Workload {
  public:
@@ -82,10 +95,9 @@ void refuse_weak_workloads(const std::set<std::string_view>& asked) {
           " workload, which does not test linearizability and so is outside clew's subject");
   if (asked == std::set<std::string_view>{"add", "read"})
     throw UsageError(
-        "this is a history of a counter or a set. Maelstrom's g-counter, pn-counter and g-set "
-        "allow stale reads, "
-        "and so are outside clew's subject. Only for a linearizable one, choose a --model from "
-        "clew list models");
+        "this is a history of a counter or a set; choose --model counter or --model set. "
+        "Maelstrom's g-counter, pn-counter and g-set allow stale reads, so they are not "
+        "linearizable; check a g-set with --expect eventual");
 }
 
 // Throws UsageError, with the models that fit, where the history is none of a register.
@@ -148,6 +160,7 @@ std::unique_ptr<Workload> model_alone(const CheckArguments& check, const std::st
 }
 
 std::unique_ptr<Workload> asked_for(const CheckArguments& check) {
+  if (check.expect == "eventual") return std::make_unique<EventualSetAlone>();
   if (is_transaction_model(check.model)) return transaction_model(check);
   if (!check.model.empty()) return model_alone(check, check.model);
   if (check.initial) {

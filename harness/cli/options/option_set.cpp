@@ -79,7 +79,7 @@ void OptionSet::add_store(std::string& store) {
   add("--store", &store, "FOLDER", "the folder in which runs are stored");
 }
 
-void OptionSet::add_import(std::string& fail_means, bool& independent) {
+void OptionSet::add_import(std::string& fail_means, bool& independent, std::string& fields) {
   add("--fail-means", &fail_means, "MEANING",
       "what a failed CAS means: absent if it never ran, or observed if it ran and found another "
       "value; default: observed if its error is compare-failed or the input is a console log, "
@@ -88,6 +88,9 @@ void OptionSet::add_import(std::string& fail_means, bool& independent) {
   flag("--independent", independent,
        "treat values as the [key value] tuples of jepsen.independent. If the history has reads, "
        "clew detects this by itself");
+  add("--fields", &fields, "MAPPING",
+      "what the fields of Porcupine's operations mean, such as Input.Kind=op,Op.0=put. If a file "
+      "needs this, clew proposes a mapping");
 }
 
 void OptionSet::add_report_size() {

@@ -42,7 +42,7 @@ class OptionSet {
 
   // Options that several commands have.
   void add_store(std::string& store);
-  void add_import(std::string& fail_means, bool& independent);
+  void add_import(std::string& fail_means, bool& independent, std::string& fields);
   void add_report_size();
   void add_progress();
   // Those of every command, with --config and --print-config.
