@@ -10,8 +10,9 @@ namespace {
 
 class CellObject final : public UndoableObject {
  public:
-  explicit CellObject(const CellCalls& calls)
+  CellObject(const CellCalls& calls, bool is_view)
       : calls_(calls),
+        is_view_(is_view),
         facts_(calls.facts()),
         by_fact_(calls.accesses().size(), 3 * calls.facts()),
         by_cell_(calls.accesses().size(), calls.cells()),
@@ -202,7 +203,7 @@ class CellObject final : public UndoableObject {
       const CellCalls::Entry& call = calls_[id];
       Position due = call.ret;
       std::size_t kind = 0;
-      bool matters = has_misses_;
+      bool matters = has_misses_ || is_view_;
       for (const Access& access : calls_.accesses(id)) {
         kind = hash_all({kind, access.fact, static_cast<std::uint64_t>(access.use)});
         if (access.use != Use::writes) continue;
@@ -260,7 +261,7 @@ class CellObject final : public UndoableObject {
       misses |= access.use == Use::misses && differs;
       changes |= access.use == Use::writes && differs;
     }
-    return must_miss == misses && (changes || planned_[id].role != Role::optional);
+    return must_miss == misses && (changes || is_view_ || planned_[id].role != Role::optional);
   }
 
   // Of a call that is no longer in the lists.
@@ -310,6 +311,7 @@ class CellObject final : public UndoableObject {
   }
 
   const CellCalls& calls_;
+  const bool is_view_;
   std::vector<PlannedCall> planned_;
   std::vector<FactUse> facts_;
   bool has_misses_ = false;
@@ -335,8 +337,8 @@ class CellObject final : public UndoableObject {
 
 }  // namespace
 
-std::unique_ptr<UndoableObject> cell_object(const CellCalls& calls) {
-  return std::make_unique<CellObject>(calls);
+std::unique_ptr<UndoableObject> cell_object(const CellCalls& calls, bool is_view) {
+  return std::make_unique<CellObject>(calls, is_view);
 }
 
 }  // namespace clew

@@ -12,6 +12,7 @@ namespace clew {
 //   - The only writer of a value that somebody saw is required, and due when that call returns.
 //   - An indeterminate call that writes nothing that anybody saw is useless.
 //   - A value is not overwritten while a call needs it and nobody can write it again in time.
-std::unique_ptr<UndoableObject> cell_object(const CellCalls& calls);
+// If the cells are only a view of the object (HasCellView), any write may matter to the rest of it.
+std::unique_ptr<UndoableObject> cell_object(const CellCalls& calls, bool is_view = false);
 
 }  // namespace clew

@@ -23,7 +23,7 @@ Finding decide_locally(const std::vector<Call<M>>& calls, std::size_t values,
     return find_likely_order(*cell_object(cells), budget, local_proof(cells, budget));
   } else {
     LocalProof prove;
-    std::optional<CellCalls> cells;  // Most searches never need them.
+    std::optional<CellCalls> cells;
     if constexpr (HasCellView<M>)
       prove = [&](Position place, std::size_t effort) {
         if (!cells) cells = cell_view<M>(calls);
@@ -33,7 +33,10 @@ Finding decide_locally(const std::vector<Call<M>>& calls, std::size_t values,
       if (const auto object = M::undoable(calls)) return find_likely_order(*object, budget, prove);
     MachineOf<M> machine;
     const std::vector<MachineCall> steps = machine_calls(machine, calls, values);
-    return find_likely_order(*machine_object(machine, steps, tally_calls<M>(calls)), budget, prove);
+    std::unique_ptr<UndoableObject> view;
+    if constexpr (HasCellView<M>) view = cell_object(cells.emplace(cell_view<M>(calls)), true);
+    const auto object = machine_object(machine, steps, tally_calls<M>(calls), std::move(view));
+    return find_likely_order(*object, budget, prove);
   }
 }
 

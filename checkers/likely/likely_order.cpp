@@ -1,4 +1,5 @@
 #include "checkers/likely/likely_order.h"
+#include "/var/tmp/h115/tune.h"
 
 #include <algorithm>
 #include <tuple>
@@ -57,8 +58,8 @@ class LikelyOrder {
       const std::uint64_t searched_from = search_.steps();
       for (; round < std::size_t{2} << effort && goes_on(); ++round)
         if (search_.extend(stuck + 1, round, round + 1)) { TRACE("  round %zu %lu\n", round, search_.steps()); return true; }
-      const std::uint64_t edits_end = search_.steps() + TUNE(18,2) * (search_.steps() - searched_from);
-      for (const Edit& edit : edits(std::size_t{TUNE(2, 2)} << effort))
+      const std::uint64_t edits_end = search_.steps() + 2 * (search_.steps() - searched_from);
+      for (const Edit& edit : edits(std::size_t{2} << effort))
         if (goes_on() && search_.steps() < edits_end && search_.try_edit(edit, edit.is_ban ? 1 + effort / 2 : 1)) { TRACE("  edit %d effort %zu %lu\n", edit.is_ban, effort, search_.steps()); return true; }
       while (prove_ && search_.steps() - begin >= first_proof << proofs && proofs < max_proofs) {
         finding_ = prove_(stuck_time(), proofs++);
@@ -78,14 +79,16 @@ class LikelyOrder {
                   [&](CallId id) { return prefix_.call(id).due - prefix_.window() > stuck_time(); });
     std::vector<Edit> bans = find_bans(open, count);
     std::erase_if(open, [&](CallId id) {
-      return prefix_.call(id).inv + prefix_.window() / 2 > stuck_time();
+      return stuck_time() - prefix_.call(id).inv < prefix_.window() / 2 ||
+             prefix_.call(id).due - stuck_time() > prefix_.window() / 4;
     });
     std::vector<Edit> all = find_pins(open, count);
     all.insert(all.end(), bans.begin(), bans.end());
     return all;
   }
 
-  // The latest uses of spares that would help here, and that have no unused twin.
+  // The latest uses of spares. A recent one may be one too many. An older one may be missing here,
+  // unless it has an unused twin.
   std::vector<Edit> find_bans(const std::vector<CallId>& open, std::size_t count) {
     std::vector<CallId> unused;
     prefix_.list_optional(prefix_.object().calls().size(), unused);
@@ -98,11 +101,10 @@ class LikelyOrder {
       const CallId id = best[step].move.call;
       const PlannedCall& call = prefix_.call(id);
       const auto is_twin = [&](CallId other) { return prefix_.call(other).kind == call.kind; };
-      const bool was_spare = best[step].spares > (step == 0 ? 0 : best[step - 1].spares);
-      const bool is_recent = prefix_.time_at(best[step].from.rank) + 2 * prefix_.window() > stuck_time();
-      if (was_spare && call.due > stuck_time() &&
-          (is_recent || (std::ranges::none_of(unused, is_twin) &&
-          (count > 8 || prefix_.object().first_helped(id) != UndoableObject::helps_none))))
+      if (!search_.used_spare(step) || call.due <= stuck_time()) continue;
+      const Position age = stuck_time() - prefix_.time_at(best[step].from.rank);
+      const bool helps = count > 8 || prefix_.object().first_helped(id) != UndoableObject::helps_none;
+      if (age < 2 * prefix_.window() || (helps && std::ranges::none_of(unused, is_twin)))
         out.push_back({step, id, true});
     }
     return out;
@@ -111,7 +113,7 @@ class LikelyOrder {
   // The places at which the object came closest to the responses of slow calls that are due here.
   std::vector<Edit> find_pins(const std::vector<CallId>& slow, std::size_t count) {
     const auto& best = search_.best();
-    const auto stride = static_cast<std::size_t>(prefix_.duration()) / TUNE(3, 4) + 1;
+    const auto stride = static_cast<std::size_t>(prefix_.duration()) / 4 + 1;
     std::vector<std::pair<std::size_t, Edit>> places;  // With their distances.
     for (const CallId id : slow) {
       std::size_t seen = 0;

@@ -11,17 +11,25 @@
 namespace clew {
 namespace {
 
-// The attempts of a round.
+// A systematic attempt goes back from the end of the best path, and the dead ends that are known
+// let it continue the work of the last one. A random one starts earlier, and applies calls early.
+// A frugal one starts before a recent spare, which may only have put off the dead end.
+enum class AttemptStyle : std::uint8_t { systematic, random, frugal };
 struct AttemptPlan {
+  AttemptStyle style = AttemptStyle::systematic;
   std::uint32_t more_spares = 0;  // Than the best path has.
-  bool is_random = false;
 };
-constexpr std::uint32_t any_number = 1U << 30;
-constexpr std::array<std::array<AttemptPlan, 8>, 3> all_plans = {{
-    {{{0, false}, {1, false}, {0, true}, {1, true}, {3, false}, {2, true}, {any_number, false}, {0, true}}},
-    {{{0, false}, {0, true}, {1, false}, {1, true}, {0, true}, {2, false}, {3, true}, {any_number, false}}},
-    {{{0, false}, {0, true}, {0, true}, {1, false}, {1, true}, {1, true}, {2, true}, {any_number, false}}}}};
-#define plans all_plans[TUNE(8,1)]
+constexpr std::array<AttemptPlan, 8> plans_of_round{{{AttemptStyle::systematic, 0},
+                                                     {AttemptStyle::random, 0},
+                                                     {AttemptStyle::systematic, 1},
+                                                     {AttemptStyle::random, 1},
+                                                     {AttemptStyle::frugal, 0},
+                                                     {AttemptStyle::systematic, 2},
+                                                     {AttemptStyle::random, 3},
+                                                     {AttemptStyle::systematic, 1U << 30}}};
+// Steps without progress, and how many typical calls back an attempt may start.
+constexpr std::uint64_t systematic_steps = 1500, random_steps = 500, frugal_steps = 4000;
+constexpr std::size_t random_reach = 2, frugal_reach = 4;
 
 // 1, 2, 1, 4, 1, 2, 1, 8 ...: many short searches and a few long ones, as nobody knows which of the
 // two a place needs.
@@ -33,45 +41,48 @@ LocalSearch::LocalSearch(OrderPrefix& prefix, const Budget& budget, std::uint64_
     : prefix_(prefix), budget_(budget), max_steps_(max_steps), furthest_(prefix.rank()) {}
 
 bool LocalSearch::extend(Rank goal, std::size_t first, std::size_t last) {
-  std::size_t number = first * plans.size();
+  std::size_t number = first * plans_of_round.size();
   while (furthest_ < goal) {
-    if (is_over_ || number >= last * plans.size()) return false;
+    if (is_over_ || number >= last * plans_of_round.size()) return false;
     const Rank before = furthest_;
     begin_attempt(number);
     // Progress has begun a first attempt at the next place.
     if (search(goal)) break;
     number = furthest_ > before ? 1 : number + 1;
     // More spares only help if there are any.
-    while (!has_met_spares_ && plans.at(number % plans.size()).more_spares > 0) ++number;
+    while (!has_met_spares_ && plans_of_round.at(number % plans_of_round.size()).more_spares > 0) ++number;
   }
   return true;
 }
 
-// A systematic attempt goes back from the end of the best path, and the dead ends that are known let
-// it continue the work of the last one. A random one starts earlier, and applies calls early.
 void LocalSearch::begin_attempt(std::size_t number) {
-  const AttemptPlan& plan = plans.at(number % plans.size());
-  const std::size_t round = number / plans.size();
+  const auto [planned_style, more_spares] = plans_of_round.at(number % plans_of_round.size());
+  const std::size_t round = number / plans_of_round.size(), scale = scale_of(round);
+  const bool is_frugal = planned_style == AttemptStyle::frugal && round > 0 && has_met_spares_;
   attempt_ = {.serial = attempt_.serial + 1,
               .round = round,
-              .is_random = plan.is_random,
-              .max_spares = (best_.empty() ? 0 : best_.back().spares) + plan.more_spares,
-              .max_steps = plan.is_random ? TUNE(9, 500) : TUNE(0, 2000) * (TUNE(17,1) ? scale_of(round) : 1)};
-  const std::size_t reach = TUNE(10, 2) * static_cast<std::size_t>(prefix_.duration()) * std::min(scale_of(round), TUNE(11, 8));
-  const auto back = static_cast<Rank>(hash_all({attempt_.serial}) % reach);
-  seek(plan.is_random ? first_step_within(best_.size(), furthest_, back) : best_.size());
-  if (round > 0 && number % plans.size() == TUNE(19,4)) {
-    std::size_t step = first_step_within(best_.size(), furthest_, static_cast<Rank>(hash_all({attempt_.serial}) % (TUNE(20,4) * static_cast<std::size_t>(prefix_.duration()))));
-    const std::uint32_t used = step == 0 ? 0 : best_[step - 1].spares;
-    while (step < best_.size() && best_[step].spares == used) ++step;
-    seek(step);
-    attempt_.is_random = false;
-    attempt_.max_spares = used;
-    attempt_.max_steps = TUNE(21, 8000) * scale_of(round);
+              .is_random = planned_style != AttemptStyle::systematic && !is_frugal,
+              .max_spares = best_spares_before(best_.size()) + more_spares,
+              .max_steps = systematic_steps * scale};
+  const auto random_start = [&](std::size_t reach) {
+    const std::size_t ranks = reach * static_cast<std::size_t>(prefix_.duration());
+    return first_step_within(best_.size(), furthest_,
+                             static_cast<Rank>(hash_all({attempt_.serial}) % ranks));
+  };
+  std::size_t start = best_.size();
+  if (attempt_.is_random) {
+    start = random_start(random_reach * std::min<std::size_t>(scale, 8));
+    attempt_.max_steps = random_steps;
+  } else if (is_frugal) {
+    start = random_start(frugal_reach);
+    attempt_.max_spares = best_spares_before(start);
+    attempt_.max_steps = frugal_steps * scale;
+    while (start < best_.size() && !used_spare(start)) ++start;
   }
+  seek(start);
   attempt_.reached = prefix_.rank();
   if (number == 0) has_met_spares_ = prefix_.has_optional();
-  if (misses_pin()) attempt_.max_steps /= TUNE(1, 4);
+  if (misses_pin()) attempt_.max_steps /= 4;  // Most places are wrong for a pin.
   last_progress_ = steps();
 }
 
@@ -144,7 +155,7 @@ OrderPrefix::Move LocalSearch::next_move(Choice& choice) {
   if (choice.stage == Stage::guided) {
     choice.stage = Stage::early;
     for (std::size_t at = choice.guide;
-         !(attempt_.is_random && TUNE(13,1)) && at < guide_.size() && guide_[at].from.rank <= prefix_.rank(); ++at) {
+         !attempt_.is_random && at < guide_.size() && guide_[at].from.rank <= prefix_.rank(); ++at) {
       const OrderPrefix::Move move = guide_[at].move;
       if (!prefix_.has(move.call) && is_allowed(move.call)) return move;
     }
@@ -165,14 +176,15 @@ OrderPrefix::Move LocalSearch::next_move(Choice& choice) {
   return {id, id == due};
 }
 
-// Some calls get a random time within their intervals. This is the one whose time has come.
+// Between all calls and one in 16 get a random time within their intervals. This is one whose time
+// has come.
 OrderPrefix::Move LocalSearch::random_move() {
   OrderPrefix::Move move;
   Position latest = -1;
   prefix_.each_open(PlannedCall::Role::required, [&](CallId id) {
     const PlannedCall& call = prefix_.call(id);
     const std::size_t random = hash_all({id, attempt_.serial});
-    if (random % (1U << attempt_.serial % TUNE(12, 5)) != 0 || is_spare(id) || !is_allowed(id)) return;
+    if (random % (1U << (attempt_.serial % 5)) != 0 || is_spare(id) || !is_allowed(id)) return;
     const auto span = static_cast<std::size_t>(call.due - call.inv);
     const Position time = call.inv + static_cast<Position>((random >> 16U) % span);
     if (time > prefix_.now() || time < latest) return;

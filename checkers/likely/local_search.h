@@ -1,7 +1,7 @@
 #pragma once
 
 #include <cstdint>
-#include <span>
+#include <utility>
 #include <vector>
 
 #include "checkers/engines/engine.h"
@@ -38,6 +38,7 @@ class LocalSearch {
 
   // The steps that have led furthest, and to which rank.
   const std::vector<Step>& best() const { return best_; }
+  bool used_spare(std::size_t step) const { return best_[step].spares > best_spares_before(step); }
   Rank furthest() const { return furthest_; }
   // Moves the prefix to where it was before that step of best(), or to the end of these.
   void seek(std::size_t step);
@@ -79,6 +80,9 @@ class LocalSearch {
 
   std::uint32_t spares_before(std::size_t step) const {
     return step == 0 ? 0 : path_[step - 1].step.spares;
+  }
+  std::uint32_t best_spares_before(std::size_t step) const {
+    return step == 0 ? 0 : best_[step - 1].spares;
   }
   bool has_spares_left() const { return spares_before(path_.size() - 1) < attempt_.max_spares; }
   bool is_spare(CallId id) const;

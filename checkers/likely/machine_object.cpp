@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <utility>
 
 #include "checkers/likely/headroom.h"
 
@@ -11,27 +12,34 @@ namespace {
 class MachineObject final : public UndoableObject {
  public:
   MachineObject(StateMachine& machine, const std::vector<MachineCall>& calls,
-                const std::vector<TallyCall>& tallies)
-      : machine_(machine), hand_(machine.hand()), calls_(calls), states_{machine.initial()} {
+                const std::vector<TallyCall>& tallies, std::unique_ptr<UndoableObject> view)
+      : machine_(machine), hand_(machine.hand()), calls_(calls), view_(std::move(view)), states_{machine.initial()} {
     planned_.reserve(calls.size());
     for (const MachineCall& call : calls)
       planned_.push_back(planned_call(call, machine.pure(call.kind), call.kind));
+    for (CallId id = 0; view_ && id < calls.size(); ++id) {
+      if (view_->calls()[id].role != PlannedCall::Role::required) continue;
+      planned_[id].due = view_->calls()[id].due;
+      planned_[id].role = PlannedCall::Role::required;
+    }
     if (!tallies.empty()) headroom_.emplace(tallies);
   }
 
   const std::vector<PlannedCall>& calls() const override { return planned_; }
 
-  bool apply(CallId id, const Horizon& /*horizon*/) override {
+  bool apply(CallId id, const Horizon& horizon) override {
     if (headroom_ && !headroom_->allows(id)) return false;
     if (++steps_ % 256 == 0 && machine_.bytes() > crowded_) forget_states();
     const StateMachine::State* next = hand_->step(states_.back(), calls_[id].kind);
-    if (next == nullptr || (!calls_[id].known() && next == states_.back())) return false;
+    if (next == nullptr || (!planned_[id].must_take_effect() && next == states_.back())) return false;
+    if (view_ && !view_->apply(id, horizon)) return false;
     states_.push_back(next);
     if (headroom_) headroom_->apply(id);
     return true;
   }
   void undo(CallId id) override {
     states_.pop_back();
+    if (view_) view_->undo(id);
     if (headroom_) headroom_->undo(id);
   }
   std::uint64_t state_hash() const override { return states_.back()->hash; }
@@ -55,6 +63,7 @@ class MachineObject final : public UndoableObject {
   StateMachine& machine_;
   const std::unique_ptr<StateMachine::Hand> hand_;
   const std::vector<MachineCall>& calls_;
+  const std::unique_ptr<UndoableObject> view_;
   std::vector<PlannedCall> planned_;
   std::vector<const StateMachine::State*> states_;  // After each of the latest steps.
   std::optional<Headroom> headroom_;
@@ -67,8 +76,8 @@ class MachineObject final : public UndoableObject {
 
 std::unique_ptr<UndoableObject> machine_object(StateMachine& machine,
                                                const std::vector<MachineCall>& calls,
-                                               const std::vector<TallyCall>& tallies) {
-  return std::make_unique<MachineObject>(machine, calls, tallies);
+                                               const std::vector<TallyCall>& tallies, std::unique_ptr<UndoableObject> view) {
+  return std::make_unique<MachineObject>(machine, calls, tallies, std::move(view));
 }
 
 }  // namespace clew

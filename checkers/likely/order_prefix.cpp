@@ -13,10 +13,10 @@ OrderPrefix::OrderPrefix(UndoableObject& object)
       done_(calls_.size(), 0) {
   std::unordered_map<std::uint32_t, std::size_t> lists;  // By kind.
   for (const PlannedCall& call : calls_)
-    if (call.role == Role::optional &&
-        lists.try_emplace(call.kind, first_kind + kinds_.size()).second)
-      kinds_.push_back(call.inv);
-  pending_ = PendingLists(calls_.size(), first_kind + kinds_.size());
+    if (call.role == Role::optional)
+      optional_.push_back(
+          {call.inv, lists.try_emplace(call.kind, first_kind + lists.size()).first->second, lists.size()});
+  pending_ = PendingLists(calls_.size(), first_kind + lists.size());
   std::vector<Position> durations;
   for (CallId id = 0; id < calls_.size(); ++id) {
     const PlannedCall& call = calls_[id];
@@ -75,9 +75,16 @@ void OrderPrefix::flip(CallId id) {
 }
 
 void OrderPrefix::list_optional(std::size_t max_kinds, std::vector<CallId>& out) const {
-  auto kind = static_cast<std::size_t>(std::ranges::lower_bound(kinds_, now()) - kinds_.begin());
-  for (const std::size_t last = kind - std::min(kind, max_kinds); kind-- > last;)
-    if (const auto id = pending_.first(first_kind + kind); is_open(id)) out.push_back(id);
+  const auto list = [&](std::size_t kind) {
+    if (const auto id = pending_.first(kind); is_open(id)) out.push_back(id);
+  };
+  const auto end = std::ranges::lower_bound(optional_, now(), {}, &OptionalCall::inv);
+  if (end == optional_.begin()) return;
+  if (const std::size_t kinds = std::prev(end)->kinds; kinds <= max_kinds) {
+    for (std::size_t kind = 0; kind < kinds; ++kind) list(first_kind + kind);
+  } else {
+    for (const OptionalCall& call : std::span(optional_.begin(), end).last(max_kinds)) list(call.list);
+  }
 }
 
 std::vector<CallId> OrderPrefix::linearization() const {

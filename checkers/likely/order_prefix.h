@@ -53,8 +53,8 @@ class OrderPrefix {
   void each_open(Role role, const Visit& visit) const {
     for (auto id = pending_.first(list_of(role)); is_open(id); id = pending_.next(id)) visit(id);
   }
-  bool has_optional() const { return !kinds_.empty(); }
-  // Appends one unused optional call of each kind, of at most `max_kinds`, the newest kinds first.
+  bool has_optional() const { return !optional_.empty(); }
+  // Appends one unused optional call of each kind. Of more than `max_kinds` it takes the recent ones.
   void list_optional(std::size_t max_kinds, std::vector<CallId>& out) const;
 
   // Equal for prefixes that differ only in their order, and in the optional calls that they use.
@@ -68,6 +68,11 @@ class OrderPrefix {
  private:
   struct Applied {
     CallId call = no_call, hidden_by = no_call;
+  };
+  struct OptionalCall {
+    Position inv = 0;
+    std::size_t list = 0;
+    std::size_t kinds = 0;  // Of those up to this one.
   };
   // The lists of pending_. Those of the kinds of optional calls follow.
   enum List : std::uint8_t { observers, writers, first_kind };
@@ -84,7 +89,7 @@ class OrderPrefix {
   const std::vector<PlannedCall>& calls_;
   const std::vector<CallId> by_due_;
   const std::size_t max_undo_;
-  std::vector<Position> kinds_;  // Of optional calls: the first invocation of each, ascending.
+  std::vector<OptionalCall> optional_;  // By invocation.
   Position duration_ = 1;
 
   PendingLists pending_{0, 0};  // By invocation.

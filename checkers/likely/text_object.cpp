@@ -40,6 +40,7 @@ class TextObject final : public UndoableObject {
       return true;
     }
     next.text = text_after(id);
+    if (!call.known() && next.text == states_.back().text && call.verb == Verb::append) return false;
     if (call.verb == Verb::put) next = {next.text, id, horizon.now};
     push(id, next);
     if (!is_wanted(next.text, horizon)) states_.back().text = unseen;
@@ -60,7 +61,7 @@ class TextObject final : public UndoableObject {
     states_.pop_back();
     pending_.restore(id);
   }
-  std::uint64_t state_hash() const override { return hash_all({states_.back().text, TUNE(5,0)*static_cast<std::uint64_t>(states_.back().put_at)}); }
+  std::uint64_t state_hash() const override { return states_.back().text; }
 
   void aim_at(std::span<const CallId> targets) override { targets_ = targets; }
   std::size_t first_helped(CallId id) const override {
@@ -69,10 +70,13 @@ class TextObject final : public UndoableObject {
     for (std::size_t at = 0; at < targets_.size(); ++at) {
       // An append is better used than hidden, so another that leads up to it helps it.
       const Verb target = calls_[targets_[at]].verb;
-      if (target == Verb::append && calls_[id].verb == Verb::append && !TUNE(14,0)) return at;
-      if (target == Verb::get && seen_.is_prefix(text, nodes_[targets_[at]])) return at;
+      if (target == Verb::append && calls_[id].verb == Verb::append) return at;
+      if (target != Verb::get || !seen_.is_prefix(text, nodes_[targets_[at]])) continue;
+      // A put does not help a get whose text has begun already.
+      if (calls_[id].verb == Verb::append || !seen_.is_prefix(states_.back().text, nodes_[targets_[at]])) return at;
     }
-    return targets_.size();  // A get may yet begin.
+    // A get may yet begin.
+    return seen_.is_prefix(text, states_.back().text) ? helps_none : targets_.size();
   }
   std::size_t distance(CallId id) const override {
     const Node text = states_.back().text;
@@ -132,7 +136,7 @@ class TextObject final : public UndoableObject {
     if (horizon.allows_spares && has_optional_puts_) return true;
     std::size_t checked = 0;
     bool is_doomed = false;
-    const Position end = horizon.now + horizon.window / static_cast<Position>(TUNE(15,8));
+    const Position end = horizon.now + horizon.window / 8;
     may_have(gets, end, [&](CallId get) {
       is_doomed = !seen_.is_prefix(states_.back().text, nodes_[get]) &&
                   !may_have(puts, calls_[get].ret,

@@ -44,7 +44,7 @@ class TextTrie {
     return node;
   }
   bool is_prefix(Node start, Node whole) const {
-    return start != absent && nodes_[whole].preorder - nodes_[start].preorder < nodes_[start].size;
+    return start != absent && whole != absent && nodes_[whole].preorder - nodes_[start].preorder < nodes_[start].size;
   }
   std::size_t length(Node node) const { return nodes_[node].length; }
 

@@ -10,7 +10,8 @@ set_source_files_properties(explain/weaker_fuzz.cpp models/large.cpp PROPERTIES 
 
 clew_test(clew_checkers_tests
   UNIT
-    certificate_test.cpp drain_test.cpp effort_test.cpp fencing_test.cpp fuzz_test.cpp initial_value_test.cpp
+    certificate_test.cpp drain_test.cpp effort_test.cpp eventual_set_test.cpp outages_test.cpp
+    fencing_test.cpp fuzz_test.cpp initial_value_test.cpp
     large_test.cpp limits_test.cpp models_test.cpp presence_test.cpp program_order_test.cpp promised_test.cpp
     query_test.cpp recorded_test.cpp same_order_test.cpp shortcuts_test.cpp stats_test.cpp stream_test.cpp
     timeouts_test.cpp verifier_models_test.cpp watch_order_test.cpp watch_writes_test.cpp deciders/deciders_test.cpp

@@ -2,52 +2,18 @@
 
 #include <gtest/gtest.h>
 
-#include <functional>
 #include <map>
 
-#include "checkers/certificate.h"
 #include "checkers/explain/budgeted_calls.h"
-#include "checkers/models/models.h"
-#include "harness/io/history_file.h"
-#include "harness/rng.h"
-#include "tests/support/calls.h"
-#include "tests/support/property.h"
-#include "tests/support/verifier.h"
+#include "tests/checkers/simulated_calls.h"
 
 namespace clew {
 namespace {
 
-constexpr std::int64_t long_length = 4000, defect_at = 3000;
-
-// Call `step` takes effect at the time 10 * step, unless it is a timeout that is `lost`.
-struct Turn {
-  std::int64_t step = 0;
-  bool times_out = false, lost = false, defect = false;
-  Rng& rng;
-};
-using SimulatedStore = std::function<testing::Called(const Turn&)>;
-
-testing::Called responded(std::string f, Value argument, Value response) {
-  return {.f = std::move(f), .asked = std::move(argument), .answer = std::move(response)};
-}
-
-// About eight calls are open at a time, and one in thirty times out.
-std::vector<testing::Called> simulated_calls(const SimulatedStore& store, bool defect) {
-  Rng rng(testing::property_seed(1));
-  std::vector<testing::Called> calls;
-  for (std::int64_t step = 0; step < long_length; ++step) {
-    const bool is_calm = step < 100 || std::abs(step - defect_at) < 100 || step + 1 == long_length;
-    const bool times_out = !is_calm && rng.chance(1.0 / 30);
-    testing::Called call =
-        store({step, times_out, times_out && rng.chance(0.5), defect && step == defect_at, rng});
-    call.process = step;
-    call.from = 100 + 10 * step - rng.between(1, 80);
-    call.to = 100 + 10 * step + rng.between(1, 80);
-    if (times_out) call.end = Kind::info;
-    calls.push_back(std::move(call));
-  }
-  return calls;
-}
+using testing::long_length;
+using testing::responded;
+using testing::SimulatedStore;
+using testing::Turn;
 
 SimulatedStore simulated_counter(std::int64_t loss) {
   return [loss, sum = std::int64_t{0}](const Turn& turn) mutable {
@@ -113,16 +79,7 @@ struct LongCase {
 class LongWithTimeouts : public ::testing::TestWithParam<LongCase> {
  protected:
   static Verdict certified_verdict(bool defect) {
-    const SimulatedStore store = GetParam().store;
-    const History history = testing::history_of_calls(simulated_calls(store, defect));
-    Verdict verdict = linearizable_by_name(GetParam().model)->check(history, {.proofs = true}, {});
-    std::string file;
-    for (const Op& op : history.ops()) append_history_line(file, op);
-    const HistoryReference reference{"long", history.ops().size(), fnv1a64(file)};
-    const auto verified =
-        testing::verified(file, certificate_json(verdict, reference, FailMeans::observed));
-    EXPECT_EQ(verified.code, 0) << verified.line;
-    return verdict;
+    return testing::certified_verdict(GetParam().model, testing::simulated_calls(GetParam().store, defect));
   }
 };
 
@@ -155,38 +112,6 @@ INSTANTIATE_TEST_SUITE_P(
         LongCase{"owners", "owner-mutex", simulated_lock(false), "two-holders"},
         LongCase{"tokens", "fenced-lock", simulated_lock(true), "two-holders"}),
     [](const auto& each) { return each.param.name; });
-
-// Writes and reads of three values, whose revisions `revision_of` makes of the true ones.
-Verdict verdict_with_revisions(const std::function<std::int64_t(std::int64_t)>& revision_of) {
-  std::vector<std::int64_t> revisions;
-  const auto store = [&, value = Value(), revision = std::int64_t{1}](const Turn& turn) mutable {
-    const bool reads = turn.step % 3 == 0;
-    const Value next = turn.rng.between(1, 3);
-    if (!reads && !turn.lost) {
-      value = next;
-      ++revision;
-    }
-    revisions.push_back(revision);
-    return reads ? responded("read", {}, value) : responded("write", next, next);
-  };
-  const History plain = testing::history_of_calls(simulated_calls(store, false));
-  std::vector<Op> ops(plain.ops().begin(), plain.ops().end());
-  for (Op& op : ops)
-    if (op.kind == Kind::ok)
-      op.revision = revision_of(revisions.at(static_cast<std::size_t>(op.process)));
-  return linearizable_by_name("cas-register")->check(History(std::move(ops)), {}, {});
-}
-
-TEST(RevisionHints, GiveTheOrderOfRepeatedValues) {
-  const Verdict verdict = verdict_with_revisions([](std::int64_t revision) { return revision; });
-  EXPECT_EQ(verdict.outcome, Outcome::valid);
-  EXPECT_EQ(verdict.keys.at(0).engine, "likely-order");
-}
-
-TEST(RevisionHints, ThatAreWrongChangeNoVerdict) {
-  const Verdict verdict = verdict_with_revisions([](std::int64_t revision) { return -revision; });
-  EXPECT_EQ(verdict.outcome, Outcome::valid);
-}
 
 // The second read lacks an increment. It is within the bounds, and not below the first read.
 TEST(Limits, AViolationStandsIfItsConfirmationReachesALimit) {

@@ -117,6 +117,71 @@ TEST_F(OrdinaryFiles, PorcupinesOperationsGetPorcupinesVerdict) {
   check(R"("Input":{},"Return":29)", 254, "start with a capital");
 }
 
+TEST_F(OrdinaryFiles, ARefusalOfPorcupinesFieldsProposesTheirMapping) {
+  const auto history = [&](const std::string& put, const std::string& get) {
+    write("h", R"({"input":{"kind":0,"key":"a","val":"1"},"call":1,"return":2,"output":)" + put +
+                   "}\n" + R"({"input":{"kind":1,"key":"a","val":""},"call":3,"return":4,"output":)" +
+                   get + "}\n" +
+                   R"({"input":{"kind":0,"key":"b","val":"1"},"call":5,"return":6,"output":{"ok":true}})");
+  };
+  const std::string fields = "Input.kind=op,Input.val=value,Op.0=put,Op.1=get";
+  const std::string check = R"("$clew" check h --fields )" + fields;
+  const std::string missing = R"({"ok":true,"found":false})";
+  history(R"({"ok":true})", missing);
+  expect(R"("$clew" check h)", 254, "add --fields '" + fields + "'");
+  expect(check, 1, "--fields");
+  expect(R"("$clew" convert h --fields )" + fields, 0, R"("f":"put")");
+  history(R"({"ok":false})", missing);
+  expect(check, 254, "Output.ok=ok");
+  expect(check + ",Output.ok=ok", 0);
+  history(R"({"ok":false})", R"({"ok":true,"found":true,"value":"1"})");
+  expect(check + ",Output.ok=ok", 0);
+  expect(check + ",Output.ok=applied", 1);
+  expect(check + ",Output.ok=fine", 254, "the role must be one of");
+  expect(R"("$clew" check "$in"/json-array.json --fields )" + fields, 254, "--fields applies to");
+}
+
+TEST_F(OrdinaryFiles, AHistoryIsCheckedAgainstTheWeakerModelThatIsNamed) {
+  const std::string writes = "0 :invoke :write 1\n0 :ok :write 1\n0 :invoke :write 2\n0 :ok :write 2\n";
+  const auto reads = [](int value) {
+    return "1 :invoke :read nil\n1 :ok :read " + std::to_string(value) + "\n";
+  };
+  const std::string check = R"("$clew" check h --expect )";
+  write("h", writes + reads(1));
+  expect(check + "linearizable", 1);
+  expect(check + "session-order", 0, "AS PROMISED");
+  write("h", writes + reads(2) + reads(1));
+  expect(check + "session-order", 1);
+  expect(check + "stale-reads", 0);
+  write("h", writes + reads(3));
+  expect(check + "lost-writes", 1);
+  expect(check + "stale-reads --certificate c", 254, "knows no --expect");
+
+  const std::string stale = "0 :invoke :add 1\n0 :ok :add 1\n1 :invoke :read nil\n1 :ok :read []\n";
+  write("h", stale);
+  expect(check + "eventual", 1, "Lost element");
+  write("h", stale + "1 :invoke :read nil\n1 :ok :read [1]\n");
+  expect(check + "eventual", 0, "1 were stale");
+  expect(R"("$clew" check h --model set)", 1, "eventual");
+}
+
+// Standard input is never streamed.
+TEST_F(OrdinaryFiles, AStreamedExportIsTheSameAsOneFromMemory) {
+  std::string text;
+  for (int i = 0; i < 12'000; ++i) {
+    const auto line = [](int call, int time, const char* type) {
+      return R"({"time":)" + std::to_string(time) + R"(,"process":)" + std::to_string(call) +
+             R"(,"type":")" + type + R"(","f":"put","key":"k","value":"v"})" + "\n";
+    };
+    text += line(i, 2 * i, "invoke");
+    if (i >= 3 && i % 1000 != 7) text += line(i - 3, 2 * i + 1, i % 5 > 1 ? "ok" : i % 5 == 1 ? "info" : "fail");
+  }
+  write("h", text);
+  for (const std::string form : {"jsonl", "edn", "porcupine", "csv", "chrome"})
+    expect(R"(export="$clew export --to )" + form +
+               R"("; $export h -o a && $export - < h > b && test -s a && cmp a b)", 0);
+}
+
 TEST_F(OrdinaryFiles, ClientStandsForProcessWhereThereIsNone) {
   write("h.edn",
         "{:client 7 :type :invoke :f :read}\n{:client 1 :process 7 :type :ok :f :read :value 1}\n");

@@ -398,11 +398,21 @@ std::string shortcuts_once(Rng& rng, bool certify, ShortcutCount& count) {
       if (certify) certify_refutation<M>(history, made.ops(), events.key, key.calls, *refutation);
       ++count.refuted[refutation->rule];
     }
-    // Revisions are hints, so arbitrary ones must do no harm.
-    std::vector<std::int64_t> revisions(rng.chance(0.2) ? rng.below(key.calls.size() + 1) : 0);
-    for (std::size_t id = 0; id < revisions.size(); ++id)
-      if (key.calls[id].known()) revisions[id] = rng.between(0, 3);
-    const Finding finding = decide_by_search<M>(key.calls, key.values.size(), {}, revisions);
+    if constexpr (HasCellView<M>) {
+      const CellCalls cells = cell_view<M>(key.calls);
+      const auto place = static_cast<Position>(rng.between(-6, 2 * std::ssize(key.calls) + 6));
+      const Budget budget;
+      const Finding proof = local_proof(cells, budget)(place, 0);
+      if (proof.answer == Answer::invalid) {
+        if (expected) throw std::runtime_error("a valid history has a local proof");
+        if (certify)
+          certify_refutation<M>(history, made.ops(), events.key, key.calls, {.others = proof.suspects});
+        ++count.local_proofs;
+      }
+    }
+    if constexpr (requires { M::queue_calls(key.calls); })  // It leaves out repeated values.
+      agrees<M>("the decider", M::decide(key.calls, {}), key.calls, expected);
+    const Finding finding = decide_by_search<M>(key.calls, key.values.size(), {});
     if (!agrees<M>(finding.by, finding, key.calls, expected))
       throw std::runtime_error("the search does not apply");
     count.likely += std::string_view(finding.by) == "likely-order";

@@ -36,10 +36,11 @@ std::string model_fuzz_once(const std::string& model, Rng& rng, ModelFuzzCount& 
 struct ShortcutCount {
   std::uint64_t histories = 0, valid = 0;
   std::uint64_t likely = 0;  // Valid ones whose order was found without the frontier.
+  std::uint64_t local_proofs = 0;
   std::map<Refutation::Rule, std::uint64_t> refuted{};
 };
 
-// Likewise, for the necessary conditions and the search for a likely order alone, which makes it
+// Likewise, for the necessary conditions, the local proof and the search for a likely order, which is
 // several times as quick. If `certify`, clew-verify must accept a refutation too.
 std::string shortcut_fuzz_once(const std::string& model, Rng& rng, bool certify,
                                ShortcutCount& count);

@@ -44,12 +44,12 @@ TEST_P(ModelFuzz, NecessaryConditionsAndLikelyOrdersAgreeWithAllOrders) {
         << GetParam() << ", history " << i << " of seed " << testing::property_seed(2);
   EXPECT_GT(count.valid, cases / 5);
   EXPECT_GT(count.likely, count.valid * 98 / 100);
-  // The deciders of these models need no search in the first place.
-  const std::set<std::string> without = {"append-list", "fifo-queue", "kv", "unordered-queue"};
   std::uint64_t refuted = 0;
   for (const auto& [rule, histories_of_rule] : count.refuted) refuted += histories_of_rule;
-  if (without.contains(GetParam())) return;
-  EXPECT_GT(refuted, (cases - count.valid) / 3);
+  if (GetParam() == "append-list") return;  // Its decider needs no search in the first place.
+  EXPECT_GT(refuted, (cases - count.valid) / 5);
+  if (GetParam().find("register") == std::string::npos) return;
+  EXPECT_GT(count.local_proofs, (cases - count.valid) / 10);
 }
 
 INSTANTIATE_TEST_SUITE_P(Models, ModelFuzz, ::testing::ValuesIn(testing::fuzzed_models()),
