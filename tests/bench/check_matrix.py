@@ -1,9 +1,11 @@
 #!/usr/bin/env python3
-"""Time `clew check` on each model, valid and invalid, with several shares of timeouts, clients and lengths.
+"""Time `clew check` on each model, with several defects, outages, shares of timeouts, clients and lengths.
 
 Each row has the verdict, the CPU time, its ratio to the time of only reading the file, and the memory.
 With several lengths, `growth` is the factor of time and memory since the length before.
 The worst rows are repeated at the end.
+
+With --raft it also times the histories that our Raft records with those bugs, in the simulator.
 
 It fails on a wrong verdict, and on an ordinary history (up to 10 clients and 2 % of timeouts) without one.
 """
@@ -22,7 +24,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from pathlib import Path
 
-from model_histories import SHAPES, Cell, write
+from model_histories import DEFECTS, OUTAGES, SHAPES, Cell, write
 
 PORCUPINE_SECONDS, PORCUPINE_BYTES = 60, 8 << 30
 VERDICTS = {0: "valid", 1: "invalid"}
@@ -47,7 +49,7 @@ class Row:
     porcupine: Usage | None
 
     def problem(self) -> str:
-        expected = "valid" if self.cell.valid else "invalid"
+        expected = {"none": "valid", "recorded": self.check.verdict}.get(self.cell.defect, "invalid")
         if self.check.code not in (0, 1, 2):
             return f"exit code {self.check.code}"
         if self.check.verdict == "unknown":
@@ -63,7 +65,7 @@ class Row:
     def __str__(self) -> str:
         cell, check = self.cell, self.check
         text = (
-            f"{cell.shape:18} {'valid' if cell.valid else 'invalid':7} {cell.timeouts:4.0%} {cell.clients:3} clients "
+            f"{cell.shape:18} {cell.defect:8} {cell.outage:5} {cell.timeouts:4.0%} {cell.clients:3} clients "
             f"{cell.operations:9,}  {check.verdict:7} {check.seconds:6.2f} s "
             f"{check.seconds / self.reading.seconds:6.1f} x reading {check.megabytes:5.0f} MB"
         )
@@ -98,22 +100,41 @@ def build_porcupine(folder: Path) -> Path:
 
 def cells(options: argparse.Namespace) -> Iterator[Cell]:
     shapes = [shape for shape in SHAPES if re.search(options.shapes, shape)]
-    axes = (shapes, (True, False), options.timeouts, options.clients, sorted(options.operations))
-    return itertools.starmap(Cell, itertools.product(*axes))
+    axes = (shapes, options.defects, options.outages, options.timeouts, options.clients, sorted(options.operations))
+    return filter(Cell.exists, itertools.starmap(Cell, itertools.product(*axes)))
+
+
+def record_raft(bug: str, options: argparse.Namespace, folder: Path) -> tuple[Cell, Path]:
+    """One long key. Its run may fail, and need not."""
+    clients = max(options.clients)
+    test = ["test", "raft", f"--bug={bug}", "--cluster=sim", f"--seed={options.seed}", f"--store={folder / bug}"]
+    load = ["--keys=1", "--ops-per-key=1000000", "--cold-keys=0", f"--concurrency={clients}", "--rate=500"]
+    limits = ["--operations=none", "--time-limit=30", "--check-timeout=1s", "--explain-timeout=0"]
+    measure(Path(options.clew).with_name("clew-subjects"), *test, *load, *limits)
+    file = folder / bug / "latest" / "history.jsonl"
+    text = file.read_text()
+    operations = text.count('"type":"invoke"')
+    return Cell(bug, "recorded", "none", text.count('"type":"info"') / operations, clients, operations), file
+
+
+def histories(options: argparse.Namespace, folder: Path) -> Iterator[tuple[Cell, Path]]:
+    for cell in cells(options):
+        write(cell, options.seed, folder / "history.jsonl")
+        yield cell, folder / "history.jsonl"
+    for bug in options.raft:
+        yield record_raft(bug, options, folder)
 
 
 def run_cells(options: argparse.Namespace, folder: Path) -> Iterator[Row]:
     porcupine = build_porcupine(folder) if options.porcupine else None
-    file = folder / "history.jsonl"
-    for cell in cells(options):
-        write(cell, options.seed, file)
-        model = SHAPES[cell.shape][0]
+    for cell, file in histories(options, folder):
+        model = SHAPES[cell.shape][0] if cell.shape in SHAPES else "cas-register"
         check = [options.clew, "check", file, "--model", model, "--check-timeout", options.check_timeout]
         yield Row(
             cell,
             measure(*check),
             measure(*check, "--key", "none"),  # There is no such key, so it ends after reading the file.
-            measure(porcupine, model, file, limited=True) if porcupine else None,
+            measure(porcupine, model, file, limited=True) if porcupine and cell.shape in SHAPES else None,
         )
 
 
@@ -137,6 +158,10 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
     parser.add_argument("shapes", nargs="?", default="", help=f"a regular expression for {', '.join(SHAPES)}")
     parser.add_argument("--clew", default="build/release/clew")
+    for option, kinds, default in (("--defects", DEFECTS, list(DEFECTS)), ("--outages", OUTAGES, ["none"])):
+        meanings = "\n".join(f"{name}: {meaning}" for name, meaning in kinds.items())
+        parser.add_argument(option, nargs="+", choices=kinds, default=default, help=meanings)
+    parser.add_argument("--raft", nargs="+", default=[], metavar="BUG", help="needs clew-subjects beside clew")
     parser.add_argument("--timeouts", type=float, nargs="+", default=[0, 0.01, 0.1])
     parser.add_argument("--clients", type=int, nargs="+", default=[5, 50])
     parser.add_argument("--operations", type=int, nargs="+", default=[10**4, 10**5, 10**6])

@@ -2,7 +2,7 @@
 
 Clients have log-normal latencies, and an operation takes effect at a random moment within its request.
 One that times out takes effect half of the time, and its client becomes a new process.
-An invalid history has one defect, after four fifths of its operations, that no order can explain.
+OUTAGES and DEFECTS say what else may happen.
 """
 
 import collections
@@ -16,6 +16,20 @@ from pathlib import Path
 from typing import Any
 
 REFUSED = object()
+OUTAGES = {
+    "none": "only the timeouts at random",
+    "cut": "in a partition two fifths of the clients time out, and a tenth of their writes take effect at once",
+    "held": "the same, but half of those writes take effect when the partition heals",
+    "stall": "the store pauses, and then serves the waiting requests in any order",
+    "slow": "one operation in 200 takes 300 times as long, and succeeds",
+}
+DEFECTS = {
+    "none": "the history is valid",
+    "wrong": "one response, after four fifths of the operations, that no order explains; see each store",
+    "twice": "at the end, a write that timed out takes effect twice, as after a retry",
+}
+OPERATIONS_PER_OUTAGE = 2000
+FIRST, SECOND = 10**9, 10**9 + 1  # Values that nobody else writes.
 
 
 @dataclass
@@ -28,10 +42,12 @@ class Request:
 
 
 class Store:
-    """A sequential object, and the requests that its clients make."""
+    """A sequential object, and the requests that its clients make. With `values`, what they write repeats."""
 
-    def __init__(self, rng: random.Random) -> None:
-        self.rng = rng
+    applies_late = True
+
+    def __init__(self, rng: random.Random, values: int = 0) -> None:
+        self.rng, self.values = rng, values
         self.serial = itertools.count(1)
         self.owes_defect = False
 
@@ -41,8 +57,15 @@ class Store:
     def apply(self, request: Request) -> Any:
         raise NotImplementedError
 
-    def takes_effect_despite_timeout(self, _request: Request) -> bool:
-        return self.rng.random() < 0.5
+    def new_value(self) -> int:
+        return self.rng.randint(1, self.values) if self.values else next(self.serial)
+
+    def takes_effect_despite_timeout(self, _request: Request, share: float) -> bool:
+        return self.rng.random() < share
+
+    def retried(self) -> list[Request]:
+        """The first one times out, and takes effect again before the last. Empty if that would not show."""
+        return []
 
     def final_request(self) -> Request | None:
         return None
@@ -59,21 +82,24 @@ class Store:
 
 
 class Register(Store):
-    """With `values`, they repeat. The defect is a stale read, or else a value that nobody wrote."""
+    """The defect is a stale read, or if values repeat, a value that nobody wrote."""
 
     def __init__(self, rng: random.Random, values: int = 0, *, versioned: bool = False) -> None:
-        super().__init__(rng)
-        self.values, self.versioned = values, versioned
+        super().__init__(rng, values)
+        self.versioned = versioned
         self.value, self.version = None, 0
         self.first_acknowledged: tuple[int, int] | None = None
 
     def request(self, client: int) -> Request:
         if self.reads_next():
             return Request(client, "read")
-        new = self.rng.randrange(self.values) if self.values else next(self.serial)
+        new = self.new_value()
         if self.rng.random() < 0.5:
             return Request(client, "write", new)
-        return Request(client, "cas", [self.rng.randrange(self.values) if self.values else self.value, new])
+        return Request(client, "cas", [self.new_value() if self.values else self.value, new])
+
+    def retried(self) -> list[Request]:
+        return [Request(0, "write", FIRST), Request(0, "read"), Request(0, "write", SECOND), Request(0, "read")]
 
     def apply(self, request: Request) -> Any:
         if request.f == "read":
@@ -91,44 +117,51 @@ class Register(Store):
 
 
 class MultiRegister(Store):
-    """Transactions of up to four steps on five registers. The defect is a stale read."""
+    """Transactions of up to four steps on five registers. The defect is as that of a Register."""
 
-    def __init__(self, rng: random.Random) -> None:
-        super().__init__(rng)
-        self.values: dict[int, int] = {}
+    def __init__(self, rng: random.Random, values: int = 0) -> None:
+        super().__init__(rng, values)
+        self.cells: dict[int, int] = {}
         self.first_acknowledged: dict[int, int] = {}
 
     def request(self, client: int) -> Request:
         def step() -> list[Any]:
             key = self.rng.randrange(5)
-            return ["read", key, None] if self.rng.random() < 0.5 else ["write", key, next(self.serial)]
+            return ["read", key, None] if self.rng.random() < 0.5 else ["write", key, self.new_value()]
 
         return Request(client, "txn", [step() for _ in range(self.rng.randint(1, 4))])
+
+    def retried(self) -> list[Request]:
+        steps = (["write", 0, FIRST], ["read", 0, None], ["write", 0, SECOND], ["read", 0, None])
+        return [Request(0, "txn", [step]) for step in steps]
 
     def apply(self, request: Request) -> Any:
         response = []
         for f, key, value in request.value:
             if f == "write":
-                self.values[key] = value
+                self.cells[key] = value
                 if not request.times_out:
-                    self.first_acknowledged.setdefault(key, value)
-            source = self.first_acknowledged if f == "read" and self.misbehaves(request) else self.values
+                    self.first_acknowledged.setdefault(key, -1 if self.values else value)
+            source = self.first_acknowledged if f == "read" and self.misbehaves(request) else self.cells
             response.append([f, key, source.get(key)])
         return response
 
 
 class Kv(Store):
-    """Puts and appends on ten keys. The defect is a read of a text that nobody wrote."""
+    """Puts and appends on ten keys, or with `values` on one. The defect is a read of a text that nobody wrote."""
 
-    def __init__(self, rng: random.Random) -> None:
-        super().__init__(rng)
+    def __init__(self, rng: random.Random, values: int = 0) -> None:
+        super().__init__(rng, values)
         self.texts: dict[str, str] = collections.defaultdict(str)
 
     def request(self, client: int) -> Request:
-        key = f"k{self.rng.randrange(10)}"
+        key = f"k{self.rng.randrange(1 if self.values else 10)}"
         if self.reads_next():
             return Request(client, "get", key=key)
-        return Request(client, "put" if self.rng.random() < 0.1 else "append", f"x{next(self.serial)}y", key)
+        return Request(client, "put" if self.rng.random() < 0.1 else "append", f"x{self.new_value()}y", key)
+
+    def retried(self) -> list[Request]:
+        return [Request(0, f, value, "k0") for f, value in (("put", "p"), ("get", None), ("put", "q"), ("get", None))]
 
     def apply(self, request: Request) -> Any:
         if request.f == "get":
@@ -144,6 +177,9 @@ class Counter(Store):
 
     def request(self, client: int) -> Request:
         return Request(client, "read") if self.reads_next() else Request(client, "add", self.rng.randint(1, 5))
+
+    def retried(self) -> list[Request]:
+        return [Request(0, "add", FIRST), Request(0, "read")]
 
     def apply(self, request: Request) -> Any:
         if request.f == "read":
@@ -184,6 +220,9 @@ class ChangingSet(Store):
         f = self.rng.choice(["read", "add", "remove", "contains"])
         return Request(client, f, None if f == "read" else self.rng.randrange(20))
 
+    def retried(self) -> list[Request]:
+        return [Request(0, f, FIRST) for f in ("add", "contains", "remove", "contains")]
+
     def apply(self, request: Request) -> Any:
         if request.f == "read":
             return sorted(self.elements) + ([-1] if self.misbehaves(request) else [])
@@ -205,6 +244,9 @@ class AppendList(Store):
         key = f"k{number // 200}"
         return Request(client, "read", key=key) if self.reads_next() else Request(client, "append", number, key)
 
+    def retried(self) -> list[Request]:
+        return [Request(0, "append", FIRST, "k0"), Request(0, "read", key="k0")]
+
     def apply(self, request: Request) -> Any:
         if request.f == "read":
             return self.lists[request.key] + ([-1] if self.misbehaves(request) else [])
@@ -213,22 +255,25 @@ class AppendList(Store):
 
 
 class Queue(Store):
-    """The defect is that the first element is delivered again."""
+    """The defect is that the first element is delivered again, or if values repeat, one that nobody enqueued."""
 
-    def __init__(self, rng: random.Random) -> None:
-        super().__init__(rng)
+    def __init__(self, rng: random.Random, values: int = 0) -> None:
+        super().__init__(rng, values)
         self.elements: collections.deque[int] = collections.deque()
         self.first_delivered: int | None = None
 
     def request(self, client: int) -> Request:
-        return Request(client, "enqueue", next(self.serial)) if self.rng.random() < 0.5 else Request(client, "dequeue")
+        return Request(client, "enqueue", self.new_value()) if self.rng.random() < 0.5 else Request(client, "dequeue")
+
+    def retried(self) -> list[Request]:
+        return [Request(0, "enqueue", FIRST)] + [Request(0, "dequeue") for _ in range(len(self.elements) + 2)]
 
     def apply(self, request: Request) -> Any:
         if request.f == "enqueue":
             self.elements.append(request.value)
             return request.value
         if self.first_delivered and self.misbehaves(request):
-            return self.first_delivered
+            return -1 if self.values else self.first_delivered
         element = self.elements.popleft() if self.elements else None
         if not self.first_delivered and not request.times_out:
             self.first_delivered = element
@@ -238,6 +283,8 @@ class Queue(Store):
 class Lock(Store):
     """The defect is a grant that the store forgets, and that its client never releases."""
 
+    applies_late = False  # Its clients know who holds the lock.
+
     def __init__(self, rng: random.Random, *, fenced: bool = False) -> None:
         super().__init__(rng)
         self.fenced = fenced
@@ -246,7 +293,7 @@ class Lock(Store):
     def request(self, client: int) -> Request:
         return Request(client, "release" if client == self.holder else "acquire")
 
-    def takes_effect_despite_timeout(self, request: Request) -> bool:
+    def takes_effect_despite_timeout(self, request: Request, _share: float) -> bool:
         return request.f == "release"  # Otherwise the lock would be held for good.
 
     def apply(self, request: Request) -> Any:
@@ -263,15 +310,20 @@ class Lock(Store):
 SHAPES: dict[str, tuple[str, Callable[[random.Random], Store]]] = {
     "register": ("cas-register", Register),
     "register-5-values": ("cas-register", lambda rng: Register(rng, 5)),
+    "register-30-values": ("cas-register", lambda rng: Register(rng, 30)),
     "versioned": ("versioned-register", lambda rng: Register(rng, 5, versioned=True)),
     "multi-register": ("multi-register", MultiRegister),
+    "multi-5-values": ("multi-register", lambda rng: MultiRegister(rng, 5)),
     "kv": ("kv", Kv),
+    "kv-5-values": ("kv", lambda rng: Kv(rng, 5)),
     "counter": ("counter", Counter),
     "set-final-read": ("set", GrowingSet),
     "set-removes": ("set", ChangingSet),
     "list": ("append-list", AppendList),
     "fifo-queue": ("fifo-queue", Queue),
+    "fifo-5-values": ("fifo-queue", lambda rng: Queue(rng, 5)),
     "unordered-queue": ("unordered-queue", Queue),
+    "unordered-5-values": ("unordered-queue", lambda rng: Queue(rng, 5)),
     "mutex": ("mutex", Lock),
     "owner-mutex": ("owner-mutex", Lock),
     "fenced-lock": ("fenced-lock", lambda rng: Lock(rng, fenced=True)),
@@ -281,50 +333,96 @@ SHAPES: dict[str, tuple[str, Callable[[random.Random], Store]]] = {
 @dataclass(frozen=True)
 class Cell:
     shape: str
-    valid: bool
+    defect: str
+    outage: str
     timeouts: float
     clients: int
     operations: int
 
+    def exists(self) -> bool:
+        return self.defect != "twice" or bool(SHAPES[self.shape][1](random.Random(0)).retried())
+
 
 Event = tuple[float, int, str, Request, Any]  # Time, process, type, request and value.
+
+
+@dataclass
+class Fate:
+    """When a request takes effect, and when its client stops waiting."""
+
+    applied: float
+    ends: float
+    share: float = 0.5  # If it times out, the chance that it takes effect.
+
+
+def fate_of(request: Request, now: float, cell: Cell, store: Store) -> Fate:
+    rng = store.rng
+    period = OPERATIONS_PER_OUTAGE * 4.5 / cell.clients  # A request and the pause after it take 4.5 on average.
+    heals = now - now % period + period
+    is_down = heals - now < period / 4
+    latency = rng.lognormvariate(1, 0.7) * (300 if cell.outage == "slow" and rng.random() < 0.005 else 1)
+    begins = heals if cell.outage == "stall" and is_down else now
+    applied = begins + latency * rng.random()
+    if cell.outage in ("cut", "held") and is_down and request.client % 5 < 2:
+        request.times_out = True
+        if cell.outage == "held" and store.applies_late:
+            return Fate(heals + 10 * rng.random(), now + period / 20)
+        return Fate(applied, max(applied, now + period / 20), 0.1)
+    request.times_out = rng.random() < cell.timeouts
+    return Fate(applied, begins + latency + (50 if request.times_out else 0))
+
+
+def last_events(store: Store, cell: Cell, now: float, process: int) -> Iterator[Event]:
+    requests = store.retried() if cell.defect == "twice" else []
+    if final := store.final_request():
+        requests = [final]
+    for at, request in enumerate(requests):
+        is_retried = cell.defect == "twice" and at == 0
+        if cell.defect == "twice" and request is requests[-1]:
+            store.apply(requests[0])
+        response = store.apply(request)
+        yield now + 2 * at + 1, process + at, "invoke", request, request.value
+        yield now + 2 * at + 2, process + at, "info" if is_retried else "ok", request, response
 
 
 def events(cell: Cell, seed: int) -> Iterator[Event]:
     rng = random.Random(seed)
     store = SHAPES[cell.shape][1](rng)
     processes = list(range(cell.clients))
-    # Each client has one entry: when, who, its next step, and what that step needs.
-    agenda: list[tuple[float, int, str, Any]] = [(rng.random(), client, "invoke", None) for client in processes]
-    heapq.heapify(agenda)
+    ticks = itertools.count()
+    agenda: list[tuple[float, int, int, str, Any]] = []
+
+    def plan(time: float, client: int, step: str, argument: Any = None) -> None:
+        heapq.heappush(agenda, (time, next(ticks), client, step, argument))
+
+    for client in processes:
+        plan(rng.random(), client, "invoke")
     invoked, now = 0, 0.0
     while agenda:
-        now, client, step, argument = heapq.heappop(agenda)
+        now, _, client, step, argument = heapq.heappop(agenda)
         if step == "apply":
-            request, end = argument
+            request, fate = argument
             if request.times_out:
-                if store.takes_effect_despite_timeout(request):
+                if store.takes_effect_despite_timeout(request, fate.share):
                     store.apply(request)
-                heapq.heappush(agenda, (end + 50, client, "info", (request, request.value)))
             elif (response := store.apply(request)) is REFUSED:
-                heapq.heappush(agenda, (end, client, "fail", (request, request.value)))
+                plan(fate.ends, client, "fail", (request, request.value))
             else:
-                heapq.heappush(agenda, (end, client, "ok", (request, response)))
+                plan(fate.ends, client, "ok", (request, response))
         elif step != "invoke":
             yield now, processes[client], step, *argument
             processes[client] += cell.clients if step == "info" else 0
-            heapq.heappush(agenda, (now + rng.expovariate(1), client, "invoke", None))
+            plan(now + rng.expovariate(1), client, "invoke")
         elif invoked < cell.operations:
             invoked += 1
-            store.owes_defect |= not cell.valid and invoked == cell.operations * 4 // 5
+            store.owes_defect |= cell.defect == "wrong" and invoked == cell.operations * 4 // 5
             request = store.request(client)
-            request.times_out = rng.random() < cell.timeouts
-            latency = rng.lognormvariate(1, 0.7)
+            fate = fate_of(request, now, cell, store)
             yield now, processes[client], step, request, request.value
-            heapq.heappush(agenda, (now + latency * rng.random(), client, "apply", (request, now + latency)))
-    if request := store.final_request():
-        yield now + 1, processes[0], "invoke", request, None
-        yield now + 2, processes[0], "ok", request, store.apply(request)
+            plan(fate.applied, client, "apply", (request, fate))
+            if request.times_out:
+                plan(fate.ends, client, "info", (request, request.value))
+    yield from last_events(store, cell, now, max(processes) + 1)
     if store.owes_defect:
         raise ValueError(f"{cell} has too few operations for its defect")
 

@@ -98,6 +98,9 @@ func lock(owned bool) step[pair] {
 		owner := 0
 		if owned {
 			owner = request.Process
+			if name, named := request.Value.(string); named {
+				owner = int(maphash.String(seed, name) >> 1)
+			}
 		}
 		from, to := none, owner
 		if request.F == "release" {
@@ -106,8 +109,8 @@ func lock(owned bool) step[pair] {
 		if state.value != from {
 			return agrees(response, false), state
 		}
-		if token := number(response.Value); token != none {
-			return token > state.version, pair{to, token}
+		if token, given := response.Value.(float64); given {
+			return int(token) > state.version, pair{to, int(token)}
 		}
 		return agrees(response, true), pair{to, state.version}
 	}

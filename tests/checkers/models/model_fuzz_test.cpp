@@ -3,7 +3,6 @@
 #include <gtest/gtest.h>
 
 #include <numeric>
-#include <set>
 
 #include "checkers/models/models.h"
 #include "tests/support/property.h"
