@@ -87,7 +87,8 @@ class EventualSetCheck {
       if (element.last_present == number)
         report(read, none, {"duplicate-element", 0, "Duplicate element", "twice"}, value);
       if (element.first_add == none || completion(read).time < invocation(element.first_add).time)
-        report(read, none, {"never-added", 0, "Element out of nowhere", "that nobody added"}, value);
+        report(read, none, {"never-added", 0, "Element out of nowhere", "that nobody added"},
+               value);
       if (element.last_present + 1 < number) element.last_absent = number - 1;
       element.last_present = number;
       make_known(element, read);
@@ -100,7 +101,8 @@ class EventualSetCheck {
     const Nanos known = completion(element.known_by).time;
     if (!reads.empty() && element.last_present == reads.size()) {
       ++stayed_;
-      const Nanos absent = element.last_absent == 0 ? known : invocation(reads[element.last_absent - 1]).time;
+      const Nanos absent =
+          element.last_absent == 0 ? known : invocation(reads[element.last_absent - 1]).time;
       if (absent > known) stale_for_.push_back(absent - known);
     } else if (reads.empty() || invocation(reads.back()).time <= known) {
       ++unread_;
@@ -121,12 +123,15 @@ class EventualSetCheck {
         }))
       return;
     Counterexample shown{.key = key, .anomaly = anomaly.name, .minimal = true};
-    const std::string saw = earlier == none ? "with " + text + " " + anomaly.did : "without " + text;
+    const std::string saw =
+        earlier == none ? "with " + text + " " + anomaly.did : "without " + text;
     if (earlier != none) {
       const bool adds = invocation(earlier).f == "add";
-      shown.calls.push_back(shown_call(history_, earlier, (adds ? "add " : "read with ") + text, true));
+      shown.calls.push_back(shown_call(history_, static_cast<std::uint32_t>(earlier),
+                                       (adds ? "add " : "read with ") + text, true));
     }
-    shown.calls.push_back(shown_call(history_, read, "read " + saw, true));
+    shown.calls.push_back(
+        shown_call(history_, static_cast<std::uint32_t>(read), "read " + saw, true));
     shown.blocked.push_back({shown.calls.size() - 1, "it read the set " + saw});
     shown.sentence = anomaly.title + (key.empty() ? "" : " on key " + key) + ": " +
                      client_name(shown.calls.back()) + " read the set " + saw + " at " +

@@ -164,7 +164,9 @@ class PlainEvent {
 class JsonlHistory {
  public:
   explicit JsonlHistory(const ImportOptions& options)
-      : limits_(options.limits), has_fields_(!options.fields.empty()), operations_(options.fields) {}
+      : limits_(options.limits),
+        has_fields_(!options.fields.empty()),
+        operations_(options.fields) {}
 
   Imported read(std::string& text) {
     const std::size_t size = text.size();

@@ -61,9 +61,9 @@ void need_role(const std::string& entry, GoPart part, const std::string& role) {
   for (const GoRole& known : go_roles)
     if (known.part == part) roles.emplace_back(known.role);
   if (std::ranges::count(roles, role) == 0)
-    throw UsageError("--fields: in '" + excerpt(entry) + "', the role must be one of " +
-                     join(roles, ", ") +
-                     (part == GoPart::record ? "; other names begin with Input., Output. or Op." : ""));
+    throw UsageError(
+        "--fields: in '" + excerpt(entry) + "', the role must be one of " + join(roles, ", ") +
+        (part == GoPart::record ? "; other names begin with Input., Output. or Op." : ""));
 }
 
 std::string likely_function(const std::string& op, bool has_argument, bool is_first_write) {
@@ -122,8 +122,9 @@ bool PorcupineFields::maps(Part part, std::string_view role) const {
 }
 
 std::string_view PorcupineFields::role_of(Part part, std::string_view name) const {
-  const auto usual = std::ranges::find_if(
-      go_roles, [&](const GoRole& role) { return role.part == part && is_listed(role.usual, name); });
+  const auto usual = std::ranges::find_if(go_roles, [&](const GoRole& role) {
+    return role.part == part && is_listed(role.usual, name);
+  });
   std::string_view found = usual == go_roles.end() ? "" : usual->role;
   for (const auto& [field, role] : roles_) {
     if (field.first == part && same_word(name, field.second)) return role;

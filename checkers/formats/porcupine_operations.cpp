@@ -45,7 +45,8 @@ Op PorcupineOperations::read_input(const Value& input) {
   }
   if (!f)
     throw UsageError(
-        "\"Op\" in Porcupine's Input must be get, put, append, delete, read, write or cas, or else 0 "
+        "\"Op\" in Porcupine's Input must be get, put, append, delete, read, write or cas, or else "
+        "0 "
         "for a get, and 1 or 2 for a put or an append of a value. Go writes only the fields that "
         "start with a capital");
   Op invocation{.f = *f};
@@ -56,7 +57,8 @@ Op PorcupineOperations::read_input(const Value& input) {
   invocation.value = argument;
   if (*f != "cas") return invocation;
   if (fields_.find(Part::input, input, "expected") == nullptr)
-    throw UsageError("this cas has no expected value; name its field, as in --fields Input.Old=expected");
+    throw UsageError(
+        "this cas has no expected value; name its field, as in --fields Input.Old=expected");
   invocation.value = Value::List{field("expected"), argument};
   return invocation;
 }
@@ -67,14 +69,17 @@ void PorcupineOperations::read_output(const Value* output, Op& completion) {
   const Value& object = output == nullptr ? none : *output;
   const auto field = [&](std::string_view role) { return fields_.get(Part::output, object, role); };
   const auto is_false = [&](std::string_view role) {
-    return field(role) == Value(false) || (field(role).is_nil() && fields_.maps(Part::output, role));
+    return field(role) == Value(false) ||
+           (field(role).is_nil() && fields_.maps(Part::output, role));
   };
   if (field("unknown") == Value(true) || !is_go_zero(field("error"))) return;
   refuse_unknown_fields(Part::output, object);
   const bool may_fail = fields_.maps(Part::output, "applied") || completion.f == "cas";
   if (is_false("ok") || (may_fail && object.is_nil())) return;
   if (completion.f == "cas" && !fields_.maps(Part::output, "swapped") && field("ok").is_nil())
-    throw UsageError("this cas does not tell whether it swapped; name that field, as in --fields Output.Ok=swapped");
+    throw UsageError(
+        "this cas does not tell whether it swapped; name that field, as in --fields "
+        "Output.Ok=swapped");
   const bool is_refused = completion.f == "cas" && is_false("swapped");
   completion.kind = is_refused || is_false("applied") ? Kind::fail : Kind::ok;
   if (is_refused && !is_false("applied")) completion.error = compare_failed;
@@ -152,7 +157,8 @@ void PorcupineOperations::move_into(Imported& imported) {
   if (!refusal_.empty()) {
     const std::string proposal = fields_.proposal();
     if (proposal.empty()) throw UsageError(refusal_);
-    throw UsageError(refusal_ + ". If this is what the fields mean, add --fields '" + proposal + "'" +
+    throw UsageError(refusal_ + ". If this is what the fields mean, add --fields '" + proposal +
+                     "'" +
                      (proposal.find("=?") == std::string::npos ? "" : ", and replace each ?"));
   }
   std::ranges::sort(calls_, {},
@@ -166,7 +172,8 @@ void PorcupineOperations::move_into(Imported& imported) {
   tell_unknown(unknown_, imported.lost);
   for (Call& call : calls_)
     for (Op* op : {&call.invocation, &call.completion}) {
-      if (op->f == "get" || op->f == "put" || op->f == "append" || op->f == "delete") imported.model = "kv";
+      if (op->f == "get" || op->f == "put" || op->f == "append" || op->f == "delete")
+        imported.model = "kv";
       op->index = std::ssize(imported.ops);
       imported.ops.push_back(std::move(*op));
       imported.lines.push_back(call.line);

@@ -22,7 +22,7 @@ class PorcupineOperations {
 
   bool empty() const { return calls_.empty() && refusal_.empty(); }
   void add(std::string_view json, std::size_t line);
-  void move_into(Imported& imported);                 // Throws UsageError.
+  void move_into(Imported& imported);  // Throws UsageError.
 
  private:
   struct Call {
@@ -39,7 +39,8 @@ class PorcupineOperations {
   bool separate_clients();
 
   PorcupineFields fields_;
-  std::string refusal_{};  // The first. It waits for the proposal of a mapping, which needs all lines.
+  std::string
+      refusal_{};  // The first. It waits for the proposal of a mapping, which needs all lines.
   std::vector<Call> calls_{};
   std::map<std::string, std::size_t> unknown_{};  // Members.
   bool has_numbered_functions_ = false;

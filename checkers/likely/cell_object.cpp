@@ -64,7 +64,8 @@ class CellObject final : public UndoableObject {
     const auto accesses = calls_.accesses(id);
     unlink(id);
     const auto is_dispensable = [&](const Access& access) {
-      return holds_[access.cell] == access.fact || can_do_without(access.cell, access.fact, horizon);
+      return holds_[access.cell] == access.fact ||
+             can_do_without(access.cell, access.fact, horizon);
     };
     if (!std::ranges::all_of(accesses, is_dispensable)) {
       relink(id);
@@ -306,7 +307,8 @@ class CellObject final : public UndoableObject {
     if (by_cell_.is_end(other) || of(other).due > use.last_invocation) return false;
     if (use.sources == 1) return true;
     auto reader = by_fact_.first(readers(write.fact));
-    while (!by_fact_.is_end(reader) && of(reader).inv < of(other).due) reader = by_fact_.next(reader);
+    while (!by_fact_.is_end(reader) && of(reader).inv < of(other).due)
+      reader = by_fact_.next(reader);
     return !by_fact_.is_end(reader) && !can_be_written(write.fact, of(reader).due, horizon);
   }
 
@@ -315,7 +317,7 @@ class CellObject final : public UndoableObject {
   std::vector<PlannedCall> planned_;
   std::vector<FactUse> facts_;
   bool has_misses_ = false;
-  std::vector<std::uint64_t> snapshot_hashes_;                // By call; empty without snapshots.
+  std::vector<std::uint64_t> snapshot_hashes_;  // By call; empty without snapshots.
 
   // Of the calls that are not applied.
   PendingLists by_fact_;         // Their accesses.

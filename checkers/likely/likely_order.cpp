@@ -1,10 +1,10 @@
 #include "checkers/likely/likely_order.h"
-#include "/var/tmp/h115/tune.h"
 
 #include <algorithm>
 #include <tuple>
 #include <utility>
 
+#include "/var/tmp/h115/tune.h"
 #include "checkers/likely/local_search.h"
 
 namespace clew {
@@ -25,7 +25,10 @@ class LikelyOrder {
     finding_.configurations = search_.steps();
     if (search_.furthest() < prefix_.end()) {
       finding_.reached = stuck_time();
-      for (auto& s : std::span(search_.best()).last(std::min<std::size_t>(30, search_.best().size()))) TRACE("at %d: %d-%d hides %d spares %u\n", prefix_.time_at(s.from.rank), prefix_.call(s.move.call).inv, prefix_.call(s.move.call).due, s.move.hides, s.spares);
+      for (auto& s :
+           std::span(search_.best()).last(std::min<std::size_t>(30, search_.best().size())))
+        TRACE("at %d: %d-%d hides %d spares %u\n", prefix_.time_at(s.from.rank),
+              prefix_.call(s.move.call).inv, prefix_.call(s.move.call).due, s.move.hides, s.spares);
     } else {
       TRACE("spares %u\n", search_.best().back().spares);
       finding_.answer = Answer::valid;
@@ -57,10 +60,17 @@ class LikelyOrder {
     for (std::size_t effort = 0, round = 1; goes_on() && effort < 16; ++effort) {
       const std::uint64_t searched_from = search_.steps();
       for (; round < std::size_t{2} << effort && goes_on(); ++round)
-        if (search_.extend(stuck + 1, round, round + 1)) { TRACE("  round %zu %lu\n", round, search_.steps()); return true; }
+        if (search_.extend(stuck + 1, round, round + 1)) {
+          TRACE("  round %zu %lu\n", round, search_.steps());
+          return true;
+        }
       const std::uint64_t edits_end = search_.steps() + 2 * (search_.steps() - searched_from);
       for (const Edit& edit : edits(std::size_t{2} << effort))
-        if (goes_on() && search_.steps() < edits_end && search_.try_edit(edit, edit.is_ban ? 1 + effort / 2 : 1)) { TRACE("  edit %d effort %zu %lu\n", edit.is_ban, effort, search_.steps()); return true; }
+        if (goes_on() && search_.steps() < edits_end &&
+            search_.try_edit(edit, edit.is_ban ? 1 + effort / 2 : 1)) {
+          TRACE("  edit %d effort %zu %lu\n", edit.is_ban, effort, search_.steps());
+          return true;
+        }
       while (prove_ && search_.steps() - begin >= first_proof << proofs && proofs < max_proofs) {
         finding_ = prove_(stuck_time(), proofs++);
         if (finding_.answer == Answer::invalid) return false;
@@ -75,8 +85,8 @@ class LikelyOrder {
     std::vector<CallId> open;
     for (const Role role : {Role::observer, Role::required})
       prefix_.each_open(role, [&](CallId id) { open.push_back(id); });
-    std::erase_if(open,
-                  [&](CallId id) { return prefix_.call(id).due - prefix_.window() > stuck_time(); });
+    std::erase_if(
+        open, [&](CallId id) { return prefix_.call(id).due - prefix_.window() > stuck_time(); });
     std::vector<Edit> bans = find_bans(open, count);
     std::erase_if(open, [&](CallId id) {
       return stuck_time() - prefix_.call(id).inv < prefix_.window() / 2 ||
@@ -95,15 +105,16 @@ class LikelyOrder {
     prefix_.object().aim_at(open);
     const auto& best = search_.best();
     std::vector<Edit> out;
-    for (std::size_t step = best.size();
-         step-- > 0 && out.size() < count && best.size() - step < 4096 * count &&
-         prefix_.can_return_to(best[step].from);) {
+    for (std::size_t step = best.size(); step-- > 0 && out.size() < count &&
+                                         best.size() - step < 4096 * count &&
+                                         prefix_.can_return_to(best[step].from);) {
       const CallId id = best[step].move.call;
       const PlannedCall& call = prefix_.call(id);
       const auto is_twin = [&](CallId other) { return prefix_.call(other).kind == call.kind; };
       if (!search_.used_spare(step) || call.due <= stuck_time()) continue;
       const Position age = stuck_time() - prefix_.time_at(best[step].from.rank);
-      const bool helps = count > 8 || prefix_.object().first_helped(id) != UndoableObject::helps_none;
+      const bool helps =
+          count > 8 || prefix_.object().first_helped(id) != UndoableObject::helps_none;
       if (age < 2 * prefix_.window() || (helps && std::ranges::none_of(unused, is_twin)))
         out.push_back({step, id, true});
     }
@@ -128,7 +139,8 @@ class LikelyOrder {
     }
     std::ranges::stable_sort(places, {}, [](const auto& place) { return place.first; });
     std::vector<Edit> out;
-    for (std::size_t i = 0; i < std::min(count, places.size()); ++i) out.push_back(places[i].second);
+    for (std::size_t i = 0; i < std::min(count, places.size()); ++i)
+      out.push_back(places[i].second);
     return out;
   }
 

@@ -98,7 +98,8 @@ class CallWindow {
     for (const auto& [writer, fact] : std::views::reverse(writes_.at(seen.cell))) {
       if (writer == id || calls_[id].before(calls_[writer])) continue;
       if (fact == seen.fact && calls_[writer].ret > overwritten) out.push_back(writer);
-      if (calls_[writer].before(calls_[id])) overwritten = std::max(overwritten, calls_[writer].inv);
+      if (calls_[writer].before(calls_[id]))
+        overwritten = std::max(overwritten, calls_[writer].inv);
     }
     std::ranges::reverse(out);
     return out;
@@ -141,9 +142,10 @@ class CallWindow {
 LocalProof local_proof(const CellCalls& calls, const Budget& budget) {
   return [&calls, &budget](Position place, std::size_t effort) -> Finding {
     // Without threads, a limit on memory ends the search at the same point in every run.
-    const Budget small{.deadline = budget.deadline,
-                       .memory_bytes = std::min(budget.memory_bytes, std::size_t{1} << (19 + effort)),
-                       .stop = budget.stop};
+    const Budget small{
+        .deadline = budget.deadline,
+        .memory_bytes = std::min(budget.memory_bytes, std::size_t{1} << (19 + effort)),
+        .stop = budget.stop};
     CallWindow window(calls, small);
     const std::vector<CallId> chosen = window.choose(place, 8 << effort, std::size_t{4} << effort);
     if (!window.has_no_order(chosen)) return {};

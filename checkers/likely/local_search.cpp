@@ -50,7 +50,8 @@ bool LocalSearch::extend(Rank goal, std::size_t first, std::size_t last) {
     if (search(goal)) break;
     number = furthest_ > before ? 1 : number + 1;
     // More spares only help if there are any.
-    while (!has_met_spares_ && plans_of_round.at(number % plans_of_round.size()).more_spares > 0) ++number;
+    while (!has_met_spares_ && plans_of_round.at(number % plans_of_round.size()).more_spares > 0)
+      ++number;
   }
   return true;
 }
@@ -138,8 +139,8 @@ bool LocalSearch::advance() {
 
 bool LocalSearch::backtrack() {
   const std::size_t size = path_.size();
-  const bool goes_on = !is_attempt_over() && size > floor_ + 1 &&
-                       prefix_.can_return_to(path_[size - 2].step.from);
+  const bool goes_on =
+      !is_attempt_over() && size > floor_ + 1 && prefix_.can_return_to(path_[size - 2].step.from);
   if (goes_on) dead_ends_.add(hash(spares_before(size - 1)));
   truncate(size - 1);
   if (!goes_on) return false;
@@ -155,7 +156,8 @@ OrderPrefix::Move LocalSearch::next_move(Choice& choice) {
   if (choice.stage == Stage::guided) {
     choice.stage = Stage::early;
     for (std::size_t at = choice.guide;
-         !attempt_.is_random && at < guide_.size() && guide_[at].from.rank <= prefix_.rank(); ++at) {
+         !attempt_.is_random && at < guide_.size() && guide_[at].from.rank <= prefix_.rank();
+         ++at) {
       const OrderPrefix::Move move = guide_[at].move;
       if (!prefix_.has(move.call) && is_allowed(move.call)) return move;
     }
@@ -331,7 +333,8 @@ bool LocalSearch::try_edit(const Edit& edit, std::size_t rounds) {
 }
 
 bool LocalSearch::is_spare(CallId id) const {
-  return prefix_.call(id).due - prefix_.window() > prefix_.now() && (id != edit_.call || edit_.is_ban);
+  return prefix_.call(id).due - prefix_.window() > prefix_.now() &&
+         (id != edit_.call || edit_.is_ban);
 }
 
 bool LocalSearch::is_allowed(CallId id) const {

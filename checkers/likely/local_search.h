@@ -107,7 +107,7 @@ class LocalSearch {
   // While an edit is tried.
   Edit edit_;
   Rank edit_ends_ = 0;       // The rank up to which the call is banned, or at which it is due.
-  std::uint64_t salt_ = 0;  // Its dead ends are its own.
+  std::uint64_t salt_ = 0;   // Its dead ends are its own.
   std::size_t floor_ = 0;    // The steps before this one stay.
   std::vector<Step> guide_;  // What best_ had from there on.
 

@@ -13,7 +13,11 @@ class MachineObject final : public UndoableObject {
  public:
   MachineObject(StateMachine& machine, const std::vector<MachineCall>& calls,
                 const std::vector<TallyCall>& tallies, std::unique_ptr<UndoableObject> view)
-      : machine_(machine), hand_(machine.hand()), calls_(calls), view_(std::move(view)), states_{machine.initial()} {
+      : machine_(machine),
+        hand_(machine.hand()),
+        calls_(calls),
+        view_(std::move(view)),
+        states_{machine.initial()} {
     planned_.reserve(calls.size());
     for (const MachineCall& call : calls)
       planned_.push_back(planned_call(call, machine.pure(call.kind), call.kind));
@@ -31,7 +35,8 @@ class MachineObject final : public UndoableObject {
     if (headroom_ && !headroom_->allows(id)) return false;
     if (++steps_ % 256 == 0 && machine_.bytes() > crowded_) forget_states();
     const StateMachine::State* next = hand_->step(states_.back(), calls_[id].kind);
-    if (next == nullptr || (!planned_[id].must_take_effect() && next == states_.back())) return false;
+    if (next == nullptr || (!planned_[id].must_take_effect() && next == states_.back()))
+      return false;
     if (view_ && !view_->apply(id, horizon)) return false;
     states_.push_back(next);
     if (headroom_) headroom_->apply(id);
@@ -76,7 +81,8 @@ class MachineObject final : public UndoableObject {
 
 std::unique_ptr<UndoableObject> machine_object(StateMachine& machine,
                                                const std::vector<MachineCall>& calls,
-                                               const std::vector<TallyCall>& tallies, std::unique_ptr<UndoableObject> view) {
+                                               const std::vector<TallyCall>& tallies,
+                                               std::unique_ptr<UndoableObject> view) {
   return std::make_unique<MachineObject>(machine, calls, tallies, std::move(view));
 }
 

@@ -14,8 +14,9 @@ OrderPrefix::OrderPrefix(UndoableObject& object)
   std::unordered_map<std::uint32_t, std::size_t> lists;  // By kind.
   for (const PlannedCall& call : calls_)
     if (call.role == Role::optional)
-      optional_.push_back(
-          {call.inv, lists.try_emplace(call.kind, first_kind + lists.size()).first->second, lists.size()});
+      optional_.push_back({call.inv,
+                           lists.try_emplace(call.kind, first_kind + lists.size()).first->second,
+                           lists.size()});
   pending_ = PendingLists(calls_.size(), first_kind + lists.size());
   std::vector<Position> durations;
   for (CallId id = 0; id < calls_.size(); ++id) {
@@ -83,7 +84,8 @@ void OrderPrefix::list_optional(std::size_t max_kinds, std::vector<CallId>& out)
   if (const std::size_t kinds = std::prev(end)->kinds; kinds <= max_kinds) {
     for (std::size_t kind = 0; kind < kinds; ++kind) list(first_kind + kind);
   } else {
-    for (const OptionalCall& call : std::span(optional_.begin(), end).last(max_kinds)) list(call.list);
+    for (const OptionalCall& call : std::span(optional_.begin(), end).last(max_kinds))
+      list(call.list);
   }
 }
 

@@ -54,7 +54,8 @@ class OrderPrefix {
     for (auto id = pending_.first(list_of(role)); is_open(id); id = pending_.next(id)) visit(id);
   }
   bool has_optional() const { return !optional_.empty(); }
-  // Appends one unused optional call of each kind. Of more than `max_kinds` it takes the recent ones.
+  // Appends one unused optional call of each kind. Of more than `max_kinds` it takes the recent
+  // ones.
   void list_optional(std::size_t max_kinds, std::vector<CallId>& out) const;
 
   // Equal for prefixes that differ only in their order, and in the optional calls that they use.

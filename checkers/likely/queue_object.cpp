@@ -74,8 +74,8 @@ class QueueObject final : public UndoableObject {
   std::uint64_t state_hash() const override {
     const CallId last = steps_.back().call;
     const bool offers = last != no_call && calls_[last].enqueue;
-    return hash_all({hash_, offers ? calls_[last].value : nil_atom,
-                     first_return() < steps_.back().time});
+    return hash_all(
+        {hash_, offers ? calls_[last].value : nil_atom, first_return() < steps_.back().time});
   }
 
   void aim_at(std::span<const CallId> targets) override { targets_ = targets; }
@@ -112,7 +112,8 @@ class QueueObject final : public UndoableObject {
       timed.emplace_back(calls_[id].ret, id);
     Position next = no_position;
     for (std::size_t at = timed.size(); in_order_ && at-- > 0;)
-      if (calls_[timed[at].second].enqueue) next = timed[at].first = std::min(next, timed[at].first);
+      if (calls_[timed[at].second].enqueue)
+        next = timed[at].first = std::min(next, timed[at].first);
     std::ranges::stable_sort(timed, {}, [](const auto& entry) { return entry.first; });
     order.clear();
     for (const auto& [time, id] : timed) order.push_back(id);

@@ -40,7 +40,8 @@ class TextObject final : public UndoableObject {
       return true;
     }
     next.text = text_after(id);
-    if (!call.known() && next.text == states_.back().text && call.verb == Verb::append) return false;
+    if (!call.known() && next.text == states_.back().text && call.verb == Verb::append)
+      return false;
     if (call.verb == Verb::put) next = {next.text, id, horizon.now};
     push(id, next);
     if (!is_wanted(next.text, horizon)) states_.back().text = unseen;
@@ -73,7 +74,9 @@ class TextObject final : public UndoableObject {
       if (target == Verb::append && calls_[id].verb == Verb::append) return at;
       if (target != Verb::get || !seen_.is_prefix(text, nodes_[targets_[at]])) continue;
       // A put does not help a get whose text has begun already.
-      if (calls_[id].verb == Verb::append || !seen_.is_prefix(states_.back().text, nodes_[targets_[at]])) return at;
+      if (calls_[id].verb == Verb::append ||
+          !seen_.is_prefix(states_.back().text, nodes_[targets_[at]]))
+        return at;
     }
     // A get may yet begin.
     return seen_.is_prefix(text, states_.back().text) ? helps_none : targets_.size();
@@ -131,7 +134,8 @@ class TextObject final : public UndoableObject {
     return may_have(gets, replaced, [&](CallId get) { return seen_.is_prefix(text, nodes_[get]); });
   }
 
-  // Each of the next gets sees the present text with more appended, or that of a put that is still to come.
+  // Each of the next gets sees the present text with more appended, or that of a put that is still
+  // to come.
   bool is_promising(const Horizon& horizon) const {
     if (horizon.allows_spares && has_optional_puts_) return true;
     std::size_t checked = 0;
@@ -139,8 +143,10 @@ class TextObject final : public UndoableObject {
     const Position end = horizon.now + horizon.window / 8;
     may_have(gets, end, [&](CallId get) {
       is_doomed = !seen_.is_prefix(states_.back().text, nodes_[get]) &&
-                  !may_have(puts, calls_[get].ret,
-                            [&](CallId put) { return seen_.is_prefix(nodes_[put], nodes_[get]) && horizon.counts_on(planned_[put], calls_[get].ret); });
+                  !may_have(puts, calls_[get].ret, [&](CallId put) {
+                    return seen_.is_prefix(nodes_[put], nodes_[get]) &&
+                           horizon.counts_on(planned_[put], calls_[get].ret);
+                  });
       return is_doomed || ++checked == max_checked;
     });
     return !is_doomed;

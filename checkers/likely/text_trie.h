@@ -18,9 +18,8 @@ class TextTrie {
       const Node parent = node;
       if ((node = child(parent, letter)) != absent) continue;
       node = static_cast<Node>(nodes_.size());
-      nodes_.push_back({.sibling = nodes_[parent].child,
-                        .length = nodes_[parent].length + 1,
-                        .letter = letter});
+      nodes_.push_back(
+          {.sibling = nodes_[parent].child, .length = nodes_[parent].length + 1, .letter = letter});
       nodes_[parent].child = node;
     }
     return node;
@@ -44,7 +43,8 @@ class TextTrie {
     return node;
   }
   bool is_prefix(Node start, Node whole) const {
-    return start != absent && whole != absent && nodes_[whole].preorder - nodes_[start].preorder < nodes_[start].size;
+    return start != absent && whole != absent &&
+           nodes_[whole].preorder - nodes_[start].preorder < nodes_[start].size;
   }
   std::size_t length(Node node) const { return nodes_[node].length; }
 

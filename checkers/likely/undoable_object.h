@@ -39,8 +39,8 @@ std::vector<CallId> by_due_time(const std::vector<PlannedCall>& calls);
 
 // Which calls the search may apply at the moment.
 struct Horizon {
-  Position now = 0;     // Those invoked before this,
-  Position window = 0;  // but none that is due so much later or never,
+  Position now = 0;            // Those invoked before this,
+  Position window = 0;         // but none that is due so much later or never,
   bool allows_spares = false;  // unless this is set.
 
   bool counts_on(const PlannedCall& call, Position at) const {

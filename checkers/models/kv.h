@@ -293,8 +293,8 @@ struct Kv {
     return out;
   }
 
-  // If pieces repeat, decide_text() goes through all calls for each guess of who wrote which. So on a
-  // long key the local search comes first.
+  // If pieces repeat, decide_text() goes through all calls for each guess of who wrote which. So on
+  // a long key the local search comes first.
   template <class Calls>
   static Finding decide_growing(const Calls& calls, const Budget& budget) {
     constexpr std::size_t few_calls = 1000;

@@ -229,14 +229,15 @@ class Conditions {
   bool was_seen_before(const std::string& cell, const std::string& value, std::int64_t time,
                        const Call& call) const {
     return value != initial() && std::ranges::any_of(core_, [&](const Call* other) {
-      if (other->ret >= time || !other->before(call)) return false;
-      const Cells found = seen(*other);
-      return found.contains(cell) && found.at(cell) == value;
-    });
+             if (other->ret >= time || !other->before(call)) return false;
+             const Cells found = seen(*other);
+             return found.contains(cell) && found.at(cell) == value;
+           });
   }
 
   // A write that the core lacks began in time, and no other lies wholly between it and the call.
-  static bool has_outside_source(const Call& call, const std::string& cell, const std::string& value,
+  static bool has_outside_source(const Call& call, const std::string& cell,
+                                 const std::string& value,
                                  const std::vector<std::pair<const Call*, Cells>>& writes) {
     std::int64_t overwritten = ever;
     for (const auto& [writer, cells] : writes)

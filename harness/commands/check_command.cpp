@@ -95,7 +95,8 @@ int check_input(const Invocation& call, CheckArguments check, const std::string&
     guard_input(input == "-" ? std::string(standard_input) : file->string());
     if (check.expect == "promised" && typed("expect"))
       throw UsageError("--expect promised: " + input +
-                       " is a history, and only a run knows what its system promises; name a model, such as stale-reads");
+                       " is a history, and only a run knows what its system promises; name a "
+                       "model, such as stale-reads");
     if (call.voice.report_max_mb != Voice().report_max_mb && typed("report-max-mb") &&
         check.inputs.size() == 1)
       throw UsageError("--report-max-mb: " + input + " is a history, and only a run gets a report");
@@ -119,7 +120,8 @@ int check_input(const Invocation& call, CheckArguments check, const std::string&
   if (!check.fields.empty() && typed("fields"))
     throw UsageError("--fields: applies to Porcupine's operations, not to a run");
   if (check.expects_less())
-    throw UsageError("--expect " + check.expect + ": a run takes linearizable or promised; to check it otherwise, give " +
+    throw UsageError("--expect " + check.expect +
+                     ": a run takes linearizable or promised; to check it otherwise, give " +
                      dir.file("history.jsonl").string());
   check.independent = false;
   check.fields.clear();
@@ -141,7 +143,8 @@ void check_model_command(const CheckArguments& check) {
 
 void check_expectation(CheckArguments& check) {
   if (check.expects_less() && !check.certificate.empty())
-    throw UsageError("--certificate: clew-verify knows no --expect " + check.expect + "; leave one out");
+    throw UsageError("--certificate: clew-verify knows no --expect " + check.expect +
+                     "; leave one out");
   if (check.expect != "eventual") return;
   if ((!check.model.empty() && check.model != "set") || !check.workload.empty() ||
       !check.model_command.empty() || !check.isolation.empty() || check.initial)
@@ -190,11 +193,13 @@ class CheckCommand final : public Subcommand {
              "a further condition for passing, as for clew test; default: the run's own gates")
         .repeated();
     options
-        .add("--expect", &check_.expect, "PROMISE",
-             "the consistency model to check. A run takes promised, as for clew test. A history "
-             "file takes one of the weaker models, of which eventual is for a set that may be stale "
-             "but loses no element; default: the run's own choice, or linearizable")
-        .one_of({"linearizable", "promised", "session-order", "stale-reads", "lost-writes", "eventual"});
+        .add(
+            "--expect", &check_.expect, "PROMISE",
+            "the consistency model to check. A run takes promised, as for clew test. A history "
+            "file takes one of the weaker models, of which eventual is for a set that may be stale "
+            "but loses no element; default: the run's own choice, or linearizable")
+        .one_of({"linearizable", "promised", "session-order", "stale-reads", "lost-writes",
+                 "eventual"});
     options.add("--svg", &check_.svg, "FILE",
                 "draw the counterexample as an SVG image in this file");
     limits_.declare(options);

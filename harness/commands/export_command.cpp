@@ -113,11 +113,12 @@ class ExportCommand final : public Subcommand {
         throw UsageError("--to bundle: packs a run's folder, and " + given_.input + " is not one");
       return export_bundle(given_, RunDir::open(given_.store, given_.input), call.voice);
     }
-    const ImportOptions options = import_options(given_.fail_means, given_.independent, given_.fields);
+    const ImportOptions options =
+        import_options(given_.fail_means, given_.independent, given_.fields);
     std::optional<RunDir> run;
     if (!file) run = RunDir::open(given_.store, given_.input);
-    ExportedHistory history =
-        run ? history_of_run(*run, options, shown) : ExportedHistory::of_file(*file, options, shown);
+    ExportedHistory history = run ? history_of_run(*run, options, shown)
+                                  : ExportedHistory::of_file(*file, options, shown);
     const std::string output = given_.output.empty() ? "-" : given_.output;
     if (given_.to == "chrome") {
       history.write(trace_writer(run), output, call.voice);

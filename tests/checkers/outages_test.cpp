@@ -117,7 +117,8 @@ struct OutageCase {
 class Outages : public ::testing::TestWithParam<OutageCase> {};
 
 TEST_P(Outages, AValidHistoryNeedsNoExhaustiveSearch) {
-  const Verdict verdict = testing::certified_verdict(GetParam().model, with_outages(GetParam().store));
+  const Verdict verdict =
+      testing::certified_verdict(GetParam().model, with_outages(GetParam().store));
   ASSERT_EQ(verdict.outcome, Outcome::valid);
   EXPECT_EQ(verdict.keys.at(0).engine, "likely-order");
 }
@@ -149,24 +150,32 @@ std::vector<testing::Called> delivered_twice() {
 
 INSTANTIATE_TEST_SUITE_P(
     Models, Outages,
-    ::testing::Values(
-        OutageCase{"register", "cas-register", few_values_in_a_register(), written_twice("write", "read")},
-        OutageCase{"kv", "kv", few_pieces(), written_twice("put", "get")},
-        OutageCase{"transactions", "multi-register", few_values_in_transactions(),
-                   {timed_out(transaction("write", 9)), transaction("read", 9),
-                    transaction("write", 8), transaction("read", 9)}},
-        OutageCase{"set", "set", few_elements(),
-                   {timed_out(responded("add", 9, 9)), responded("contains", 9, true),
-                    responded("remove", 9, 9), responded("contains", 9, true)}},
-        OutageCase{"counter", "counter", few_additions(),
-                   {timed_out(responded("add", 1'000'000, {})), responded("read", {}, 2'000'000)}},
-        OutageCase{"fifo", "fifo-queue", few_messages(), delivered_twice()},
-        OutageCase{"bag", "unordered-queue", few_messages(), delivered_twice()}),
+    ::testing::Values(OutageCase{"register", "cas-register", few_values_in_a_register(),
+                                 written_twice("write", "read")},
+                      OutageCase{"kv", "kv", few_pieces(), written_twice("put", "get")},
+                      OutageCase{"transactions",
+                                 "multi-register",
+                                 few_values_in_transactions(),
+                                 {timed_out(transaction("write", 9)), transaction("read", 9),
+                                  transaction("write", 8), transaction("read", 9)}},
+                      OutageCase{"set",
+                                 "set",
+                                 few_elements(),
+                                 {timed_out(responded("add", 9, 9)), responded("contains", 9, true),
+                                  responded("remove", 9, 9), responded("contains", 9, true)}},
+                      OutageCase{"counter",
+                                 "counter",
+                                 few_additions(),
+                                 {timed_out(responded("add", 1'000'000, {})),
+                                  responded("read", {}, 2'000'000)}},
+                      OutageCase{"fifo", "fifo-queue", few_messages(), delivered_twice()},
+                      OutageCase{"bag", "unordered-queue", few_messages(), delivered_twice()}),
     [](const auto& each) { return each.param.name; });
 
 // Each of two transactions reads what the other overwrites. Every value has a source.
 TEST(LocalProof, FindsAWriteSkewAtTheEndOfALongKey) {
-  std::vector<testing::Called> calls = testing::simulated_calls(few_values_in_transactions(), false);
+  std::vector<testing::Called> calls =
+      testing::simulated_calls(few_values_in_transactions(), false);
   const auto skewed = [](std::int64_t read, std::int64_t written) {
     return responded("txn", Value::List{step_on("read", read), step_on("write", written, 9)},
                      Value::List{step_on("read", read, 8), step_on("write", written, 9)});

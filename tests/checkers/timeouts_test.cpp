@@ -79,7 +79,8 @@ struct LongCase {
 class LongWithTimeouts : public ::testing::TestWithParam<LongCase> {
  protected:
   static Verdict certified_verdict(bool defect) {
-    return testing::certified_verdict(GetParam().model, testing::simulated_calls(GetParam().store, defect));
+    return testing::certified_verdict(GetParam().model,
+                                      testing::simulated_calls(GetParam().store, defect));
   }
 };
 

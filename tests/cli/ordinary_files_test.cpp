@@ -119,10 +119,12 @@ TEST_F(OrdinaryFiles, PorcupinesOperationsGetPorcupinesVerdict) {
 
 TEST_F(OrdinaryFiles, ARefusalOfPorcupinesFieldsProposesTheirMapping) {
   const auto history = [&](const std::string& put, const std::string& get) {
-    write("h", R"({"input":{"kind":0,"key":"a","val":"1"},"call":1,"return":2,"output":)" + put +
-                   "}\n" + R"({"input":{"kind":1,"key":"a","val":""},"call":3,"return":4,"output":)" +
-                   get + "}\n" +
-                   R"({"input":{"kind":0,"key":"b","val":"1"},"call":5,"return":6,"output":{"ok":true}})");
+    write(
+        "h",
+        R"({"input":{"kind":0,"key":"a","val":"1"},"call":1,"return":2,"output":)" + put + "}\n" +
+            R"({"input":{"kind":1,"key":"a","val":""},"call":3,"return":4,"output":)" + get +
+            "}\n" +
+            R"({"input":{"kind":0,"key":"b","val":"1"},"call":5,"return":6,"output":{"ok":true}})");
   };
   const std::string fields = "Input.kind=op,Input.val=value,Op.0=put,Op.1=get";
   const std::string check = R"("$clew" check h --fields )" + fields;
@@ -142,7 +144,8 @@ TEST_F(OrdinaryFiles, ARefusalOfPorcupinesFieldsProposesTheirMapping) {
 }
 
 TEST_F(OrdinaryFiles, AHistoryIsCheckedAgainstTheWeakerModelThatIsNamed) {
-  const std::string writes = "0 :invoke :write 1\n0 :ok :write 1\n0 :invoke :write 2\n0 :ok :write 2\n";
+  const std::string writes =
+      "0 :invoke :write 1\n0 :ok :write 1\n0 :invoke :write 2\n0 :ok :write 2\n";
   const auto reads = [](int value) {
     return "1 :invoke :read nil\n1 :ok :read " + std::to_string(value) + "\n";
   };
@@ -174,12 +177,14 @@ TEST_F(OrdinaryFiles, AStreamedExportIsTheSameAsOneFromMemory) {
              R"(,"type":")" + type + R"(","f":"put","key":"k","value":"v"})" + "\n";
     };
     text += line(i, 2 * i, "invoke");
-    if (i >= 3 && i % 1000 != 7) text += line(i - 3, 2 * i + 1, i % 5 > 1 ? "ok" : i % 5 == 1 ? "info" : "fail");
+    if (i >= 3 && i % 1000 != 7)
+      text += line(i - 3, 2 * i + 1, i % 5 > 1 ? "ok" : i % 5 == 1 ? "info" : "fail");
   }
   write("h", text);
   for (const std::string form : {"jsonl", "edn", "porcupine", "csv", "chrome"})
     expect(R"(export="$clew export --to )" + form +
-               R"("; $export h -o a && $export - < h > b && test -s a && cmp a b)", 0);
+               R"("; $export h -o a && $export - < h > b && test -s a && cmp a b)",
+           0);
 }
 
 TEST_F(OrdinaryFiles, ClientStandsForProcessWhereThereIsNone) {

@@ -45,7 +45,7 @@ void add_initial_hint(Results& results, const txn::TxnHistory& history) {
 }
 
 static void add_set_staleness(Results& results, const History& history, const CheckArguments& check,
-                       const std::stop_token& stop) {
+                              const std::stop_token& stop) {
   const Verdict& first = results.verdicts.front();
   if (first.model != "set") return;
   if (check.expect == "eventual") {

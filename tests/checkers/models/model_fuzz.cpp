@@ -406,7 +406,8 @@ std::string shortcuts_once(Rng& rng, bool certify, ShortcutCount& count) {
       if (proof.answer == Answer::invalid) {
         if (expected) throw std::runtime_error("a valid history has a local proof");
         if (certify)
-          certify_refutation<M>(history, made.ops(), events.key, key.calls, {.others = proof.suspects});
+          certify_refutation<M>(history, made.ops(), events.key, key.calls,
+                                {.others = proof.suspects});
         ++count.local_proofs;
       }
     }

@@ -40,8 +40,8 @@ struct ShortcutCount {
   std::map<Refutation::Rule, std::uint64_t> refuted{};
 };
 
-// Likewise, for the necessary conditions, the local proof and the search for a likely order, which is
-// several times as quick. If `certify`, clew-verify must accept a refutation too.
+// Likewise, for the necessary conditions, the local proof and the search for a likely order, which
+// is several times as quick. If `certify`, clew-verify must accept a refutation too.
 std::string shortcut_fuzz_once(const std::string& model, Rng& rng, bool certify,
                                ShortcutCount& count);
 
