@@ -45,9 +45,12 @@ clew_library(clew_checkers
     explain/session_search.cpp
     explain/value_intervals.cpp
     likely/cell_object.cpp
+    likely/headroom.cpp
     likely/likely_order.cpp
+    likely/local_proof.cpp
+    likely/local_search.cpp
     likely/machine_object.cpp
-    likely/revision_hints.cpp
+    likely/order_prefix.cpp
     likely/undoable_object.cpp
     linearizability/judgement.cpp
     linearizability/normalise.cpp
@@ -62,7 +65,7 @@ clew_library(clew_checkers
     registers/register_stream.cpp
     registers/repeated_values.cpp
     registers/zones.cpp
-  LATER drain.cpp fencing.cpp presence.cpp same_order.cpp watch_order.cpp watch_writes.cpp
+  LATER drain.cpp eventual_set.cpp fencing.cpp presence.cpp same_order.cpp watch_order.cpp watch_writes.cpp
   USES clew_harness)
 set_source_files_properties(engines/frontier.cpp registers/lazy_calls.cpp registers/lazy_register.cpp
   PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
