@@ -171,14 +171,6 @@ struct Onset {
   std::string group{};      // The consensus group, where there are several.
 };
 
-// One of the different things that a check without counterexamples found. Each is waived by itself.
-struct Symptom {
-  std::string anomaly{};
-  std::string text{};  // What the server said, with '*' where its repetitions differ.
-  std::string sentence{};
-  Onset onset{};
-};
-
 // Abnormal events with the same words that one rule lets pass.
 struct Tolerated {
   std::string rule{};     // "disk-error"; never changes.
@@ -195,7 +187,7 @@ struct Verdict {
   std::string reason{};  // One sentence.
   // Of invalid without a counterexample, its name: "no-recovery".
   std::string anomaly{};
-  std::optional<Onset> onset{};  // Stored as the time and window of its RunFinding.
+  std::optional<Onset> onset{};  // Stored as the time and window of its RuledFinding.
   std::string model{};           // "cas-register"; empty where there is none.
   bool exact = true;
   Nanos check_time{};
@@ -213,8 +205,6 @@ struct Verdict {
   // Of transactions: the level that was checked, and the strongest levels that were not refuted.
   std::string isolation{};
   std::vector<std::string> not_refuted{};
-  // Of invalid, from a check that tells its findings apart. `reason` tells of all.
-  std::vector<Symptom> symptoms{};
   std::vector<Tolerated> tolerated{};  // Of an oracle. Stored for the run as a whole.
 };
 

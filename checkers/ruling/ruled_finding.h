@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/clock.h"
+#include "harness/fault_record.h"
 #include "harness/known_issue.h"
 
 namespace clew {

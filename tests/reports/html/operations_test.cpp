@@ -52,6 +52,17 @@ TEST(Operations, OfOneLaneFollowOneAnother) {
   EXPECT_EQ(ops.values, (std::vector<std::string>{"7\n8\n"}));
 }
 
+TEST(Operations, OfOneClientAtOnceGetLanesOfTheirOwn) {
+  const History history(
+      {event(0, 0, Kind::invoke, microseconds(10), 7),
+       event(1, 1, Kind::invoke, microseconds(20), 8), event(2, 1, Kind::ok, microseconds(30), 8),
+       event(3, 0, Kind::ok, microseconds(40), 7)},
+      1);
+  const Operations ops = list_operations(history, {});
+  EXPECT_EQ(ops.lanes.size(), 2U);
+  EXPECT_EQ(numbers(ops.gaps), (List{10, 20}));
+}
+
 TEST(Operations, TakeOverTheLaneOfAClientWhoseAnswerGotLost) {
   const History history(
       {event(0, 0, Kind::invoke, microseconds(10)), event(1, 1, Kind::invoke, microseconds(11)),
