@@ -27,10 +27,9 @@ struct PlannedCall {
 
 // Of a call without look-ahead.
 inline PlannedCall planned_call(const Interval& call, bool is_pure, std::size_t kind) {
-  using Role = PlannedCall::Role;
-  const Role if_known = is_pure ? Role::observer : Role::required;
+  const auto if_known = is_pure ? PlannedCall::Role::observer : PlannedCall::Role::required;
   return {call.inv, call.ret, static_cast<std::uint32_t>(kind),
-          call.known() ? if_known : Role::optional};
+          call.known() ? if_known : PlannedCall::Role::optional};
 }
 
 // The calls that must take effect, by the time when they are due. An observer comes after the
