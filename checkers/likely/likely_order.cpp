@@ -4,7 +4,6 @@
 #include <tuple>
 #include <utility>
 
-#include "/var/tmp/h115/tune.h"
 #include "checkers/likely/local_search.h"
 
 namespace clew {
@@ -25,12 +24,7 @@ class LikelyOrder {
     finding_.configurations = search_.steps();
     if (search_.furthest() < prefix_.end()) {
       finding_.reached = stuck_time();
-      for (auto& s :
-           std::span(search_.best()).last(std::min<std::size_t>(30, search_.best().size())))
-        TRACE("at %d: %d-%d hides %d spares %u\n", prefix_.time_at(s.from.rank),
-              prefix_.call(s.move.call).inv, prefix_.call(s.move.call).due, s.move.hides, s.spares);
     } else {
-      TRACE("spares %u\n", search_.best().back().spares);
       finding_.answer = Answer::valid;
       finding_.order = prefix_.linearization();
       finding_.by = "likely-order";
@@ -56,21 +50,15 @@ class LikelyOrder {
     // A proof reads all calls, and should cost only a part of what the search does.
     const std::uint64_t first_proof = std::min(most / 4, 50'000 + std::uint64_t{prefix_.end()});
     std::size_t proofs = 0;
-    TRACE("stuck %u steps %lu\n", stuck, search_.steps());
     for (std::size_t effort = 0, round = 1; goes_on() && effort < 16; ++effort) {
       const std::uint64_t searched_from = search_.steps();
       for (; round < std::size_t{2} << effort && goes_on(); ++round)
-        if (search_.extend(stuck + 1, round, round + 1)) {
-          TRACE("  round %zu %lu\n", round, search_.steps());
-          return true;
-        }
+        if (search_.extend(stuck + 1, round, round + 1)) return true;
       const std::uint64_t edits_end = search_.steps() + 2 * (search_.steps() - searched_from);
       for (const Edit& edit : edits(std::size_t{2} << effort))
         if (goes_on() && search_.steps() < edits_end &&
-            search_.try_edit(edit, edit.is_ban ? 1 + effort / 2 : 1)) {
-          TRACE("  edit %d effort %zu %lu\n", edit.is_ban, effort, search_.steps());
+            search_.try_edit(edit, edit.is_ban ? 1 + effort / 2 : 1))
           return true;
-        }
       while (prove_ && search_.steps() - begin >= first_proof << proofs && proofs < max_proofs) {
         finding_ = prove_(stuck_time(), proofs++);
         if (finding_.answer == Answer::invalid) return false;

@@ -79,9 +79,11 @@ void LocalSearch::begin_attempt(std::size_t number) {
     attempt_.max_spares = best_spares_before(start);
     attempt_.max_steps = frugal_steps * scale;
     while (start < best_.size() && !used_spare(start)) ++start;
+  } else if (round > 0 && more_spares == 0) {
+    attempt_.max_steps = frugal_steps * scale;
   }
   seek(start);
-  attempt_.reached = prefix_.rank();
+  attempt_.longest = prefix_.mark().size;
   if (number == 0) has_met_spares_ = prefix_.has_optional();
   if (misses_pin()) attempt_.max_steps /= 4;  // Most places are wrong for a pin.
   last_progress_ = steps();
@@ -92,9 +94,10 @@ bool LocalSearch::search(Rank goal) {
     open_choice();
     while (!advance())
       if (!backtrack()) return false;
-    if (prefix_.rank() <= attempt_.reached) continue;
-    attempt_.reached = prefix_.rank();
-    last_progress_ = steps();
+    if (prefix_.mark().size > attempt_.longest) {
+      attempt_.longest = prefix_.mark().size;
+      last_progress_ = steps();
+    }
     if (prefix_.rank() > furthest_) note_progress();
   }
   return true;
@@ -272,6 +275,7 @@ void LocalSearch::note_progress() {
   attempt_.is_random = false;
   attempt_.max_spares = best_.back().spares;
   has_met_spares_ = prefix_.has_optional();
+  last_progress_ = steps();
   dead_ends_.age();
 }
 

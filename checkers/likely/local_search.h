@@ -61,8 +61,8 @@ class LocalSearch {
     std::size_t round = 0;
     bool is_random = false;
     std::uint32_t max_spares = 0;
-    std::uint64_t max_steps = 0;  // Without getting further than
-    Rank reached = 0;             // this.
+    std::uint64_t max_steps = 0;  // Without a longer prefix than
+    std::uint32_t longest = 0;    // this.
   };
 
   void begin_attempt(std::size_t number);
