@@ -57,6 +57,7 @@ class EventualSetCheck {
 
   void check(const KeyEvents& key) {
     values_ = Values();
+    calls_ = key.call_count;
     elements_.clear();
     std::vector<std::size_t> reads;
     for (const std::uint32_t at : key.events) {
@@ -122,7 +123,8 @@ class EventualSetCheck {
           return known.key == key && known.anomaly == anomaly.name;
         }))
       return;
-    Counterexample shown{.key = key, .anomaly = anomaly.name, .minimal = true};
+    Counterexample shown{
+        .key = key, .anomaly = anomaly.name, .minimal = true, .calls_in_key = calls_};
     const std::string saw =
         earlier == none ? "with " + text + " " + anomaly.did : "without " + text;
     if (earlier != none) {
@@ -141,16 +143,15 @@ class EventualSetCheck {
   }
 
   std::string summary() {
-    std::string out = "Of " + std::to_string(stayed_ + lost_ + unread_) + " elements, " +
-                      std::to_string(lost_) + " were lost, " + std::to_string(unread_) +
-                      " were not read back and " + std::to_string(stale_for_.size()) +
-                      " were stale";
+    std::string out = "Elements: " + std::to_string(stayed_ + lost_ + unread_) + " in all, " +
+                      std::to_string(lost_) + " lost, " + std::to_string(unread_) +
+                      " not read back, " + std::to_string(stale_for_.size()) + " stale";
     if (stale_for_.empty()) return out + ".";
     std::ranges::sort(stale_for_);
     const auto quantile = [&](std::size_t percent) {
       return format_duration(stale_for_[(stale_for_.size() * percent + 99) / 100 - 1]);
     };
-    return out + ": for " + quantile(50) + " as a median, " + quantile(99) +
+    return out + " for " + quantile(50) + " as a median, " + quantile(99) +
            " at the 99th percentile and " + quantile(100) + " at most.";
   }
 
@@ -160,6 +161,7 @@ class EventualSetCheck {
   std::size_t stayed_ = 0, lost_ = 0, unread_ = 0;
   std::vector<Nanos> stale_for_;
   // Of one key.
+  std::size_t calls_ = 0;
   Values values_;
   std::vector<Element> elements_;
 };
@@ -167,7 +169,10 @@ class EventualSetCheck {
 class EventualSet final : public Checker {
  public:
   Verdict check(const History& history, const Limits& limits, std::stop_token stop) const override {
-    return EventualSetCheck(history, limits).run(budget_from(limits, std::move(stop)));
+    const auto begin = Clock::now();
+    Verdict verdict = EventualSetCheck(history, limits).run(budget_from(limits, std::move(stop)));
+    verdict.check_time = Clock::now() - begin;
+    return verdict;
   }
 };
 

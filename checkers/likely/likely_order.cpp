@@ -1,7 +1,6 @@
 #include "checkers/likely/likely_order.h"
 
 #include <algorithm>
-#include <tuple>
 #include <utility>
 
 #include "checkers/likely/local_search.h"
@@ -12,6 +11,7 @@ namespace {
 // The search gives up after so many steps for each call, in all and at one place. They are
 // multiplied by the duration of a call, since the exhaustive search that follows grows faster.
 constexpr std::uint64_t least_steps = 20'000, steps_in_all = 100, steps_when_stuck = 20;
+constexpr Position max_duration = 64;
 constexpr std::size_t max_proofs = 6;  // At one place.
 
 class LikelyOrder {
@@ -39,7 +39,7 @@ class LikelyOrder {
   std::uint64_t max_steps(std::uint64_t factor) const {
     const std::uint64_t calls = prefix_.object().calls().size();
     return std::min(least_steps, calls * calls * calls) +
-           factor * calls * static_cast<std::uint64_t>(prefix_.duration());
+           factor * calls * static_cast<std::uint64_t>(std::min(prefix_.duration(), max_duration));
   }
   Position stuck_time() const { return prefix_.time_at(search_.furthest()); }
 

@@ -21,8 +21,7 @@ Verdict after_reads(const std::vector<Value::List>& reads) {
 TEST(EventualSet, AnElementIsStaleUntilTheLastReadThatLacksIt) {
   const Verdict verdict = after_reads({{}, {1}, {}, {1}});
   EXPECT_EQ(verdict.outcome, Outcome::valid);
-  EXPECT_NE(verdict.reason.find("1 were stale: for " + format_duration(Nanos(28))),
-            std::string::npos)
+  EXPECT_NE(verdict.reason.find("1 stale for " + format_duration(Nanos(28))), std::string::npos)
       << verdict.reason;
 }
 

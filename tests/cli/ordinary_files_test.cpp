@@ -164,7 +164,7 @@ TEST_F(OrdinaryFiles, AHistoryIsCheckedAgainstTheWeakerModelThatIsNamed) {
   write("h", stale);
   expect(check + "eventual", 1, "Lost element");
   write("h", stale + "1 :invoke :read nil\n1 :ok :read [1]\n");
-  expect(check + "eventual", 0, "1 were stale");
+  expect(check + "eventual", 0, "1 stale for");
   expect(R"("$clew" check h --model set)", 1, "eventual");
 }
 
