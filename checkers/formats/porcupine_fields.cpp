@@ -146,7 +146,7 @@ Value PorcupineFields::get(Part part, const Value& object, std::string_view role
 }
 
 std::optional<std::string> PorcupineFields::function(const Value& op) const {
-  const std::string name = ascii_lower(text_of_op(op));
+  std::string name = ascii_lower(text_of_op(op));
   if (const auto mapped = functions_.find(name); mapped != functions_.end()) return mapped->second;
   if (is_listed(" get put append delete read write cas ", name)) return name;
   return std::nullopt;
@@ -183,6 +183,7 @@ void PorcupineFields::survey(const Value& record) {
 
 std::string PorcupineFields::proposal() const {
   std::vector<std::string> entries;
+  entries.reserve(unmapped_.size());
   for (const auto& [part, name] : unmapped_)
     entries.push_back(std::string(prefix_of(part)) + excerpt(name, 40) + "=" +
                       std::string(guess(part, name)));
