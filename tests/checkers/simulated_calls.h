@@ -11,6 +11,7 @@
 #include "harness/io/history_file.h"
 #include "harness/rng.h"
 #include "tests/support/calls.h"
+#include "tests/support/named_model.h"
 #include "tests/support/property.h"
 #include "tests/support/verifier.h"
 

@@ -6,6 +6,7 @@
 
 #include "checkers/explain/budgeted_calls.h"
 #include "tests/checkers/simulated_calls.h"
+#include "tests/support/named_model.h"
 
 namespace clew {
 namespace {

@@ -807,7 +807,7 @@ TEST(CampaignJournal, IsReadBackAndRefusedWithoutOneOfItsRuns) {
 }
 
 TEST(MatrixBudget, OnlyACombinationThatNeverRanChangesTheExitCode) {
-  Batch batch{.planned = 4, .runs = {{.title = "a"}}};
+  Batch batch{.planned = 4, .runs = {{{}, 1, 1, "a"}}};
   note_budget(batch, {.runs = 3, .titles = {"a"}});
   EXPECT_EQ(batch.exit_code, 0);
   EXPECT_EQ(batch.warnings.size(), 1U);
