@@ -65,10 +65,13 @@ std::optional<Grounds> follows_corruption(const OracleFinding& finding, const Ru
       !finding.is_incident({Incident::Kind::corruption}))
     return std::nullopt;
   auto faults = suspects_of(finding, run, has_corrupted);
+  // A system may claim to survive it on one node after another, and then its clients see nothing.
   if (finding.is_of_history)
-    std::erase_if(faults, [&](const auto* it) { return !has_harmed_by(finding.time(), *it, run); });
-  if (faults.empty() || ((finding.kind == OracleFinding::Kind::outage || finding.is_of_history) &&
-                         leaves_majority(faults, run)))
+    std::erase_if(faults, [&](const FaultRecord* it) {
+      return !has_harmed_by(finding.time(), *it, run) || leaves_majority({it}, run);
+    });
+  if (faults.empty() ||
+      (finding.kind == OracleFinding::Kind::outage && leaves_majority(faults, run)))
     return std::nullopt;
   std::vector<std::string> ids;
   std::set<std::string> nodes;

@@ -148,7 +148,8 @@ constexpr auto all_rules = std::to_array<VerdictRule>({
      "membership change may have harmed"},
     {"after-corruption", doubts, follows_corruption,
      "wrong data or missed service after `damage`, `disk:bit-rot` or `disk:lying-fsync`. An outage "
-     "of the cluster or a wrong history stays a violation if the intact nodes are a majority"},
+     "of the cluster stays a violation if the intact nodes are a majority, and a wrong history "
+     "unless one such fault hit a majority"},
     {"unhealed-fault", doubts, follows_unhealed_fault,
      "missed service while a fault could not be healed, unless service was due under that fault "
      "too"},

@@ -181,8 +181,10 @@ Results narrowed_to(const Results& results, const RuledFinding& leading) {
 std::vector<Results> later_failures(const Results& results) {
   const FailureIdentity first = identity_of(results);
   std::vector<Results> all;
-  for (const RuledFinding& finding : leading_findings(results)) {
-    if (finding.waiver || (!has_words(finding) && !shows_wrong_data(finding))) continue;
+  for (const RuledFinding& finding : results.findings) {
+    if (finding.symptom_of != RuledFinding::none || finding.waiver ||
+        (!has_words(finding) && !shows_wrong_data(finding)))
+      continue;
     Results narrow = narrowed_to(results, finding);
     // A stall that follows both would make it look like the first failure.
     std::erase_if(narrow.findings,

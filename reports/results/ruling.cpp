@@ -4,6 +4,7 @@
 #include <set>
 #include <utility>
 
+#include "checkers/oracles/final_reads.h"
 #include "checkers/oracles/oracle.h"
 #include "checkers/ruling/rules.h"
 #include "reports/results/defects.h"
@@ -98,6 +99,7 @@ void complete(Results& results) {
     identify(finding, results);
     const auto oracle = oracle_named(finding.checker);
     finding.claim = oracle ? oracle->refuted_claim(finding) : claim_name::linearizability;
+    if (finding.checker == final_reads_checker) finding.claim = claim_name::durability;
     write_account(finding, results);
   }
   waive(results, results.known_issues);
@@ -138,7 +140,7 @@ void rule_findings(Results& results) {
     const Ruling ruling = ruling_at(finding.at, verdict, results);
     finding.rule = ruling.rule;
     if (ruling.outcome == Outcome::unknown && verdict.cause.empty())
-      verdict.cause = {ruling.cause.code(), ruling.cause + ", and " + verdict.reason};
+      verdict.cause = {ruling.cause.code(), ruling.cause + ", which may explain the wrong history"};
     return ruling.outcome != Outcome::invalid;
   });
   complete(results);

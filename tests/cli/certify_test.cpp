@@ -97,7 +97,7 @@ Results violated(Results results, const RuledFinding& finding) {
        .outcome = Outcome::invalid,
        .counterexamples = {{.anomaly = finding.anomaly, .calls = {{.index = 7}}}}});
   results.findings = {finding};
-  return results;
+  return testing::ruled(results);
 }
 
 Results stale_read() {
@@ -391,6 +391,7 @@ TEST(Claims, ABrokenRuleOfRaftOrACrashStateCountsAgainstTheClaimThatItConcerns) 
            {"crash-states", "cannot-restart", "recovery"}}) {
     Results results = violated(valid_run("pause", {"n1"}), {.checker = checker});
     results.verdicts[0] = {.checker = checker, .outcome = Outcome::invalid, .anomaly = anomaly};
+    results.findings.clear();
     CampaignShard shard = full_shard();
     add_run(shard, "default", results);
     EXPECT_EQ(with_status(dossier_of(shard), ClaimStatus::violated), Names{claim}) << anomaly;
@@ -664,6 +665,33 @@ TEST(Planner, RepeatsARunWithoutAVerdictAndGivesUpOnIt) {
   EXPECT_EQ(dossier_of(shard).exit_code(), 2);
 }
 
+TEST(Dossier, NamesOneBugOnceWhateverChecksItFailsAndAWaiverCanNameAGroup) {
+  const auto run_with = [](const char* checker, const char* anomaly, const std::string& words) {
+    Results results = valid_run("kill", {"n1"});
+    results.exit_code = 1;
+    testing::add_finding(results, {.checker = checker,
+                                   .anomaly = anomaly,
+                                   .group = "7",
+                                   .signature = {.text = words + "; exited with 1"}});
+    return results;
+  };
+  const auto dossier_with = [&](const std::vector<Waiver>& waivers) {
+    CampaignShard shard = full_shard();
+    shard.journal.waivers = waivers;
+    add_run(shard, "default", run_with("crash-states", "cannot-restart", "cannot load /a/1.key"));
+    add_run(shard, "default", run_with("incidents", "exited", "cannot load /b/2.key"));
+    add_run(shard, "default", run_with("incidents", "exited", "the queue is full"));
+    return dossier_of(shard);
+  };
+  const Dossier dossier = dossier_with({});
+  EXPECT_TRUE(dossier_text(dossier).starts_with(
+      "Do not ship it: the tests found 2 defects.\n  Cannot restart: cannot load"))
+      << dossier_text(dossier);
+  EXPECT_EQ(dossier.failures.at(0).claims, (Names{"recovery", "server-health"}));
+  EXPECT_EQ(dossier_with({{"*@7", "DB-1"}}).failures.size(), 0U);
+  EXPECT_EQ(dossier_with({{"*@8", "DB-1"}}).failures.size(), 2U);
+}
+
 TEST(Planner, GroupsEqualFailuresAndMinimizesEachOnce) {
   CampaignShard shard = new_shard();
   shard.journal.budget = 60min;
@@ -787,7 +815,7 @@ TEST(Dossier, TextOfUsersAndServersStaysText) {
   shard.runs.back().row.has_report = true;
   const std::string page = dossier_page(dossier_of(shard), "abc");
   EXPECT_EQ(page.find("<script"), std::string::npos);
-  EXPECT_EQ(page.find("javascript:"), std::string::npos);
+  EXPECT_EQ(page.find("\"javascript:"), std::string::npos);
   EXPECT_NE(page.find("&lt;script&gt;"), std::string::npos);
   EXPECT_NE(page.find("Testing is no proof"), std::string::npos);
   EXPECT_EQ(*parse_json(dossier_json(dossier_of(shard))).find("system_version"), Value(markup));

@@ -29,6 +29,7 @@ options = ["--time-limit=1"]
 )";
 constexpr std::string_view erase_fault = R"(
 [[fault]]
+id = "control"
 fault = "erase"
 on = { ack = "write", count = 20 }
 lasts = "100ms"

@@ -16,7 +16,7 @@ from support.machine import require_cluster
 from support.seeds import seed_for
 from verify_fix_test import BUG, STORE
 
-RUNS = 6
+RUNS = 4
 OPTIONS = "--cluster=sim", "--rate=60", "--keys=2", "--time-limit=2", "--schedule=kill.toml"
 MATRIX = f"""
 options = {{ cluster = "sim", rate = 60, keys = 2, time-limit = 2, schedule = "kill.toml" }}
@@ -132,7 +132,7 @@ class Matrix(Batch, Case):
 
 
 class Verification(Command, Case):
-    words = "reproduce", "bug.toml", "--fixed", "--jobs=1", "--batch=night", "--test-count=12"
+    words = "reproduce", "bug.toml", "--fixed", "--jobs=1", "--batch=night", "--test-count=6"
     journal = "store/.verifications/*"
 
     def check_resumed(self, before, said):

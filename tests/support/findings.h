@@ -20,4 +20,10 @@ inline Results ruled(Results results) {
   return results;
 }
 
+// For results whose verdicts or faults a test has edited.
+inline Results ruled_anew(Results results) {
+  results.findings.clear();
+  return ruled(std::move(results));
+}
+
 }  // namespace clew::testing

@@ -107,6 +107,14 @@ struct Row {
   std::string_view instead = "violation";  // Or the rule that decides `nearly`.
 };
 
+Case wrong_history(const char* fault, std::optional<Outcome> by_weaker_model) {
+  Case it = finding(OracleFinding::Kind::wrong_data);
+  it.finding.is_of_history = it.run.expects_promised = true;
+  if (by_weaker_model) it.finding.by_promise = ByPromise{*by_weaker_model};
+  it.run.faults = {{.id = fault, .fault = "pause"}};
+  return it;
+}
+
 Case gray_outage(Stance stance) {
   Case it = finding(outage).with(Roster{.gray_failures = stance});
   it.finding.anomaly = gray_outage_anomaly;
@@ -173,12 +181,16 @@ std::vector<Row> rows() {
        finding(outage).in_run_that(aborted).with(failed_fault_of(Incident::Origin::server))},
       {"coarse-timers", finding(outage).with(Incident{coarse_timers}),
        finding(outage).with(Incident{short_stall})},
+      {"control", wrong_history("control", {}), wrong_history("lie", {})},
+      {"weaker-model", wrong_history("", Outcome::valid), wrong_history("", Outcome::invalid)},
+      {"weaker-model-undecided", wrong_history("", Outcome::unknown),
+       wrong_history("", Outcome::valid), "weaker-model"},
   };
 }
 
 std::string_view decider_of(const Case& it) {
   const Ruling ruling = rule_on(it.finding, it.run);
-  return ruling.outcome == Outcome::invalid ? "violation" : ruling.rule;
+  return ruling.rule.empty() ? "violation" : ruling.rule;
 }
 
 TEST(RuleTable, EachRuleAppliesInOneCaseAndNotInOneThatIsClose) {

@@ -9,6 +9,7 @@
 #include "reports/results/defects.h"
 #include "reports/results/fingerprint.h"
 #include "reports/results/waivers.h"
+#include "tests/support/findings.h"
 
 namespace clew {
 namespace {
@@ -98,7 +99,7 @@ class Diagnosis : public ::testing::Test {
   bool is_waived_as(const std::string& diagnosis, const std::string& fingerprint = "store:*") {
     check();
     results_.known_issues = {{.fingerprint = fingerprint, .diagnosis = diagnosis}};
-    return is_waived(results_from_json(results_to_json(results_)));
+    return is_waived(results_from_json(results_to_json(testing::ruled(results_))));
   }
   // More keys than get a counterexample.
   void many_stale_reads() {
@@ -438,9 +439,9 @@ TEST_F(Diagnosis, ABugInAnotherFormIsTheSameFailure) {
   Results other = results();
   std::string& anomaly = other.verdicts.at(0).counterexamples.at(0).anomaly;
   anomaly = "non-monotonic-read";
-  EXPECT_TRUE(fail_alike(results(), other));
+  EXPECT_TRUE(fail_alike(results(), testing::ruled_anew(other)));
   anomaly = "never-written";
-  EXPECT_FALSE(fail_alike(results(), other));
+  EXPECT_FALSE(fail_alike(results(), testing::ruled_anew(other)));
   EXPECT_FALSE(is_covered_by("lost-write", {"stale-read", missed_write_cause}));
 }
 

@@ -13,6 +13,7 @@
 #include "reports/results/recovery.h"
 #include "reports/results/reigns.h"
 #include "reports/results/story.h"
+#include "tests/support/findings.h"
 #include "tests/support/logged_alarms.h"
 #include "tests/support/ruled.h"
 #include "tests/support/sample_results.h"
@@ -33,13 +34,13 @@ FaultRecord fault_on_n2(const std::string& id, const std::string& kind, int from
 }
 
 Results found_between(int good, int symptom, std::vector<FaultRecord> faults) {
-  return {.system = "store",
-          .outcome = Outcome::invalid,
-          .verdicts = {{.checker = "leaders",
-                        .outcome = Outcome::invalid,
-                        .anomaly = "two-leaders",
-                        .onset = Onset{seconds(good), seconds(symptom)}}},
-          .faults = std::move(faults)};
+  return testing::ruled({.system = "store",
+                         .outcome = Outcome::invalid,
+                         .verdicts = {{.checker = "leaders",
+                                       .outcome = Outcome::invalid,
+                                       .anomaly = "two-leaders",
+                                       .onset = Onset{seconds(good), seconds(symptom)}}},
+                         .faults = std::move(faults)});
 }
 
 TEST(Findings, TheWindowHasItsFaultsElectionsAndRestartsAndNoOthers) {
@@ -48,6 +49,7 @@ TEST(Findings, TheWindowHasItsFaultsElectionsAndRestartsAndNoOthers) {
       {fault_on_n2("kill#1", "kill", 2, 4), fault_on_n2("pause#1", "pause", 9, 11),
        fault_on_n2("power-loss#1", "power-loss", 11, 12), fault_on_n2("kill#2", "kill", 15, 16)});
   results.leaders = {{"n1", 1, seconds(0), seconds(11)}, {"n3", 2, seconds(13), seconds(20)}};
+  results = testing::ruled_anew(results);
   EXPECT_EQ(leading_findings(results).at(0).window.faults,
             (std::vector<std::string>{"pause#1", "power-loss#1"}));
   const std::string text = text_summary(results, {}, false, true);
@@ -141,6 +143,7 @@ TEST(Findings, TheHeadlineNamesTheFaultsInForceFirst) {
       10, 14,
       {fault_on_n2("power-loss#1", "power-loss", 9, 11), fault_on_n2("clock#1", "clock", 13, 16)});
   results.verdicts[0].onset->node = "n2";
+  results = testing::ruled_anew(results);
   EXPECT_EQ(leading_findings(results).at(0).headline,
             "Two leaders on n2 at 14.000 s, during clock n2 (13.0–16.0 s), after power-loss n2 "
             "(9.0–11.0 s)");
@@ -150,10 +153,12 @@ TEST(Findings, AStallHasTheFaultThatFollowsTheLastSuccess) {
   Results results = found_between(
       2, 2, {fault_on_n2("kill#1", "kill", 2, 70), fault_on_n2("pause#1", "pause", 30, 40)});
   results.faults[0].applied += std::chrono::milliseconds(21);
+  results = testing::ruled_anew(results);
   EXPECT_TRUE(faults_of(results, leading_findings(results).at(0)).empty())
       << "it is too late for an election";
   results.verdicts[0].checker = "progress";
   results.verdicts[0].anomaly = "no-progress";
+  results = testing::ruled_anew(results);
   const RuledFinding stall = leading_findings(results).at(0);
   EXPECT_EQ(stall.headline, "No progress at 2.000 s, during kill n2 (2.0–70.0 s)");
   EXPECT_EQ(chronology(results, stall).back().at, results.faults[0].applied);
@@ -162,6 +167,7 @@ TEST(Findings, AStallHasTheFaultThatFollowsTheLastSuccess) {
 TEST(Findings, NoReportLeadsWithAWaivedFinding) {
   Results results = samples::invalid();
   results.known_issues = {{.fingerprint = "*:stale-read:*", .reason = "known"}};
+  results = testing::ruled_anew(results);
   const RuledFinding first = leading_findings(results).at(0);
   EXPECT_EQ(first.key, "k20");
   const auto junit = ReporterRegistry::instance().find("report", "junit").make(Options{});
@@ -173,6 +179,7 @@ TEST(Findings, NoReportLeadsWithAWaivedFinding) {
 TEST(Findings, AControlSaysThatClewFalsifiedItsReads) {
   Results results = samples::invalid();
   results.workload = replayed_reads_workload;
+  results = testing::ruled_anew(results);
   EXPECT_TRUE(leading_findings(results).at(0).headline.ends_with("clew falsified reads"));
   EXPECT_NE(lead_sentence(results).find("nothing against the system"), std::string::npos);
 }
@@ -183,6 +190,7 @@ TEST(Findings, ACheckOfLinearizabilityIsNotSaidToLeaveItIntact) {
   results.verdicts.push_back({.checker = "linearizable"});
   EXPECT_NE(violation_sentence(results).find("not a violation of"), std::string::npos);
   results.verdicts[0].checker = "key-history";
+  results = testing::ruled_anew(results);
   EXPECT_EQ(violation_sentence(results).find("not a violation of"), std::string::npos);
 }
 
@@ -268,6 +276,7 @@ TEST(Findings, TheCauseNamesTheNodeAndWhatLastHappenedToIt) {
   Results results = found_between(10, 14, {fault_on_n2("power-loss#1", "power-loss", 2, 4)});
   results.faults[0].evidence = "16 pages lost";
   results.verdicts[0].onset->node = "n2";
+  results = testing::ruled_anew(results);
   results.options = "--no-fsync";
   const std::string page =
       ReporterRegistry::instance().find("report", "html").make(Options{})->render(results);

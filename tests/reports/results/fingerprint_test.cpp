@@ -5,6 +5,7 @@
 #include "checkers/watch_order.h"
 #include "harness/analysis/assemble.h"
 #include "reports/results/wilson.h"
+#include "tests/support/findings.h"
 #include "tests/support/sample_results.h"
 
 namespace clew {
@@ -43,9 +44,11 @@ TEST(Fingerprint, BlamesTheFaultThatWasHealedLastWhereNoneIsInForce) {
     call.invoked += std::chrono::seconds(15);
     call.returned += std::chrono::seconds(15);
   }
-  EXPECT_EQ(fingerprints(later), Texts{"etcd:register:cas-register:stale-read:kill"});
+  EXPECT_EQ(fingerprints(testing::ruled_anew(later)),
+            Texts{"etcd:register:cas-register:stale-read:kill"});
   later.faults.clear();
-  EXPECT_EQ(fingerprints(later), Texts{"etcd:register:cas-register:stale-read:quiet"});
+  EXPECT_EQ(fingerprints(testing::ruled_anew(later)),
+            Texts{"etcd:register:cas-register:stale-read:quiet"});
 }
 
 TEST(Fingerprint, ForgetsNothingThatIsWrong) {

@@ -7,6 +7,7 @@
 
 #include "harness/analysis/node_events.h"
 #include "reports/results/findings.h"
+#include "tests/support/findings.h"
 
 namespace clew {
 namespace {
@@ -146,6 +147,7 @@ TEST_F(RunFolder, TheLinesAreThoseAroundAFindingWithoutACounterexample) {
   results_.verdicts = {{.checker = "leaders",
                         .outcome = Outcome::invalid,
                         .onset = Onset{.last_good = seconds(18), .first_symptom = seconds(20)}}};
+  rule_findings(results_);
   log("n1", "2026-11-23T14:44:41.000Z at the fault");
   log("n1", "2026-11-23T14:44:55.000Z at the finding");
   const NodeLogs logs = read();

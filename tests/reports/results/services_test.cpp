@@ -12,6 +12,7 @@
 #include "reports/results/lead.h"
 #include "reports/results/main_gaps.h"
 #include "reports/results/performance.h"
+#include "tests/support/findings.h"
 #include "tests/support/temporary_folder.h"
 
 namespace clew {
@@ -50,9 +51,10 @@ class Services : public ::testing::Test {
     return find_elections(folder_.path(), results_, facts).size();
   }
   bool diagram_has(const std::string& text) const {
-    return draw_findings(folder_.path(), results_).at(0).svg.find(text) != std::string::npos;
+    return draw_findings(folder_.path(), testing::ruled(results_)).at(0).svg.find(text) !=
+           std::string::npos;
   }
-  std::string cause() const { return leading_findings(results_).at(0).headline; }
+  std::string cause() const { return leading_findings(testing::ruled(results_)).at(0).headline; }
 
   TemporaryFolder folder_;
   Results results_{.system = "store",
