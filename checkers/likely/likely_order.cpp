@@ -12,6 +12,7 @@ namespace {
 // multiplied by the duration of a call, since the exhaustive search that follows grows faster.
 constexpr std::uint64_t least_steps = 20'000, steps_in_all = 100, steps_when_stuck = 20;
 constexpr Position max_duration = 64;
+constexpr std::size_t effort_before_starting_over = 3;
 constexpr std::size_t max_proofs = 6;  // At one place.
 
 class LikelyOrder {
@@ -63,6 +64,8 @@ class LikelyOrder {
         finding_ = prove_(stuck_time(), proofs++);
         if (finding_.answer == Answer::invalid) return false;
       }
+      if (effort == effort_before_starting_over && has_run_out_ && search_.start_over())
+        return true;
     }
     return false;
   }
@@ -88,6 +91,7 @@ class LikelyOrder {
   // The latest uses of spares. A recent one may be one too many. An older one may be missing here,
   // unless it has an unused twin.
   std::vector<Edit> find_bans(const std::vector<CallId>& open, std::size_t count) {
+    has_run_out_ = false;
     std::vector<CallId> unused;
     prefix_.list_optional(prefix_.object().calls().size(), unused);
     prefix_.object().aim_at(open);
@@ -101,9 +105,12 @@ class LikelyOrder {
       const auto is_twin = [&](CallId other) { return prefix_.call(other).kind == call.kind; };
       if (!search_.used_spare(step) || call.due <= stuck_time()) continue;
       const Position age = stuck_time() - prefix_.time_at(best[step].from.rank);
-      const bool helps =
-          count > 8 || prefix_.object().first_helped(id) != UndoableObject::helps_none;
-      if (age < 2 * prefix_.window() || (helps && std::ranges::none_of(unused, is_twin)))
+      const bool helps = prefix_.object().first_helped(id) != UndoableObject::helps_none;
+      const bool is_last = std::ranges::none_of(unused, is_twin);
+      has_run_out_ |=
+          is_last && helps && call.role == Role::optional &&
+          std::ranges::count_if(out, [&](const Edit& ban) { return is_twin(ban.call); }) > 0;
+      if (age < 2 * prefix_.window() || (is_last && (helps || count > 8)))
         out.push_back({step, id, true});
     }
     return out;
@@ -136,6 +143,7 @@ class LikelyOrder {
   LocalSearch search_;
   const LocalProof& prove_;
   Finding finding_;
+  bool has_run_out_ = false;  // Of some kind of optional calls, which has had several.
 };
 
 }  // namespace

@@ -82,8 +82,9 @@ void LocalSearch::begin_attempt(std::size_t number) {
   } else if (round > 0 && more_spares == 0) {
     attempt_.max_steps = frugal_steps * scale;
   }
+  if (more_spares == 0) attempt_.max_steps *= thoroughness_;
   seek(start);
-  attempt_.longest = prefix_.mark().size;
+  attempt_.longest = length();
   if (number == 0) has_met_spares_ = prefix_.has_optional();
   if (misses_pin()) attempt_.max_steps /= 4;  // Most places are wrong for a pin.
   last_progress_ = steps();
@@ -94,8 +95,8 @@ bool LocalSearch::search(Rank goal) {
     open_choice();
     while (!advance())
       if (!backtrack()) return false;
-    if (prefix_.mark().size > attempt_.longest) {
-      attempt_.longest = prefix_.mark().size;
+    if (length() > attempt_.longest) {
+      attempt_.longest = length();
       last_progress_ = steps();
     }
     if (prefix_.rank() > furthest_) note_progress();
@@ -332,8 +333,19 @@ bool LocalSearch::try_edit(const Edit& edit, std::size_t rounds) {
   guide_.clear();
   floor_ = 0;
   edit_ = {};
-  salt_ = 0;
+  salt_ = hash_all({thoroughness_});
   return gets_further;
+}
+
+bool LocalSearch::start_over() {
+  constexpr std::uint64_t factor = 4, max_thoroughness = 16;
+  if (thoroughness_ == max_thoroughness) return false;
+  thoroughness_ *= factor;
+  salt_ = hash_all({thoroughness_});
+  seek(first_step_within(best_.size(), furthest_, furthest_));
+  best_.resize(path_.size());
+  furthest_ = prefix_.rank();
+  return true;
 }
 
 bool LocalSearch::is_spare(CallId id) const {

@@ -35,6 +35,9 @@ class LocalSearch {
   // Makes the edit, follows best() from there as far as it can, and searches on. False unless that
   // gets further than before; best() is then unchanged.
   bool try_edit(const Edit& edit, std::size_t rounds);
+  // Goes back as far as it can, and from now on searches longer before it uses a spare. False if it
+  // has done so too often.
+  bool start_over();
 
   // The steps that have led furthest, and to which rank.
   const std::vector<Step>& best() const { return best_; }
@@ -61,7 +64,7 @@ class LocalSearch {
     std::size_t round = 0;
     bool is_random = false;
     std::uint32_t max_spares = 0;
-    std::uint64_t max_steps = 0;  // Without a longer prefix than
+    std::uint64_t max_steps = 0;  // Without a greater length() than
     std::uint32_t longest = 0;    // this.
   };
 
@@ -84,6 +87,7 @@ class LocalSearch {
   std::uint32_t best_spares_before(std::size_t step) const {
     return step == 0 ? 0 : best_[step - 1].spares;
   }
+  std::uint32_t length() const { return prefix_.mark().size - spares_before(path_.size()); }
   bool has_spares_left() const { return spares_before(path_.size() - 1) < attempt_.max_spares; }
   bool is_spare(CallId id) const;
   bool is_allowed(CallId id) const;
@@ -102,12 +106,13 @@ class LocalSearch {
   std::size_t common_ = 0;  // So many steps of path_ and best_ are the same.
   Rank furthest_ = 0;
   Attempt attempt_;
-  bool has_met_spares_ = false;  // In this round.
+  std::uint64_t thoroughness_ = 1;
+  std::uint64_t salt_ = hash_all({1});  // Dead ends hold only for one edit and thoroughness.
+  bool has_met_spares_ = false;         // In this round.
 
   // While an edit is tried.
   Edit edit_;
   Rank edit_ends_ = 0;       // The rank up to which the call is banned, or at which it is due.
-  std::uint64_t salt_ = 0;   // Its dead ends are its own.
   std::size_t floor_ = 0;    // The steps before this one stay.
   std::vector<Step> guide_;  // What best_ had from there on.
 

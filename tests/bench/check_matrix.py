@@ -109,7 +109,7 @@ def record_raft(bug: str, options: argparse.Namespace, folder: Path) -> tuple[Ce
     clients = max(options.clients)
     test = ["test", "raft", f"--bug={bug}", "--cluster=sim", f"--seed={options.seed}", f"--store={folder / bug}"]
     load = ["--keys=1", "--ops-per-key=1000000", "--cold-keys=0", f"--concurrency={clients}", "--rate=500"]
-    limits = ["--operations=none", "--time-limit=30", "--check-timeout=1s", "--explain-timeout=0"]
+    limits = ["--operations=none", "--time-limit=15", "--check-timeout=1s", "--explain-timeout=0"]
     measure(Path(options.clew).with_name("clew-subjects"), *test, *load, *limits)
     file = folder / bug / "latest" / "history.jsonl"
     text = file.read_text()

@@ -7,10 +7,10 @@
 #include <vector>
 
 #include "checkers/certificate.h"
-#include "checkers/models/models.h"
 #include "harness/io/history_file.h"
 #include "harness/rng.h"
 #include "tests/support/calls.h"
+#include "tests/support/named_model.h"
 #include "tests/support/property.h"
 #include "tests/support/verifier.h"
 
