@@ -1,6 +1,7 @@
 #include "checkers/likely/likely_order.h"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "checkers/likely/local_search.h"
@@ -97,8 +98,8 @@ class LikelyOrder {
     prefix_.object().aim_at(open);
     const auto& best = search_.best();
     std::vector<Edit> out;
-    for (std::size_t step = best.size(); step-- > 0 && out.size() < count &&
-                                         best.size() - step < 4096 * count &&
+    std::set<std::uint32_t> used_up;  // Kinds.
+    for (std::size_t step = best.size(); step-- > 0 && best.size() - step < 4096 * count &&
                                          prefix_.can_return_to(best[step].from);) {
       const CallId id = best[step].move.call;
       const PlannedCall& call = prefix_.call(id);
@@ -107,10 +108,9 @@ class LikelyOrder {
       const Position age = stuck_time() - prefix_.time_at(best[step].from.rank);
       const bool helps = prefix_.object().first_helped(id) != UndoableObject::helps_none;
       const bool is_last = std::ranges::none_of(unused, is_twin);
-      has_run_out_ |=
-          is_last && helps && call.role == Role::optional &&
-          std::ranges::count_if(out, [&](const Edit& ban) { return is_twin(ban.call); }) > 0;
-      if (age < 2 * prefix_.window() || (is_last && (helps || count > 8)))
+      if (is_last && call.role == Role::optional)
+        has_run_out_ |= !used_up.insert(call.kind).second && helps;
+      if (out.size() < count && (age < 2 * prefix_.window() || (is_last && (helps || count > 8))))
         out.push_back({step, id, true});
     }
     return out;
