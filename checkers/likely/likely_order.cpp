@@ -12,6 +12,8 @@ namespace {
 // The search gives up after so many steps for each call, in all and at one place. They are
 // multiplied by the duration of a call, since the exhaustive search that follows grows faster.
 constexpr std::uint64_t least_steps = 20'000, steps_in_all = 100, steps_when_stuck = 20;
+// It grows with each optional call too.
+constexpr std::uint64_t max_steps_for_optional = 20'000'000;
 constexpr Position max_duration = 64;
 constexpr std::size_t effort_before_starting_over = 3;
 constexpr std::size_t max_proofs = 6;  // At one place.
@@ -40,7 +42,9 @@ class LikelyOrder {
 
   std::uint64_t max_steps(std::uint64_t factor) const {
     const std::uint64_t calls = prefix_.object().calls().size();
+    const std::uint64_t for_optional = factor * calls * prefix_.optional_calls();
     return std::min(least_steps, calls * calls * calls) +
+           std::min(for_optional, max_steps_for_optional) +
            factor * calls * static_cast<std::uint64_t>(std::min(prefix_.duration(), max_duration));
   }
   Position stuck_time() const { return prefix_.time_at(search_.furthest()); }

@@ -85,7 +85,7 @@ void LocalSearch::begin_attempt(std::size_t number) {
   if (more_spares == 0) attempt_.max_steps *= thoroughness_;
   seek(start);
   attempt_.longest = length();
-  if (number == 0) has_met_spares_ = prefix_.has_optional();
+  if (number == 0) has_met_spares_ = prefix_.optional_calls() > 0;
   if (misses_pin()) attempt_.max_steps /= 4;  // Most places are wrong for a pin.
   last_progress_ = steps();
 }
@@ -275,7 +275,7 @@ void LocalSearch::note_progress() {
   attempt_.round = 0;
   attempt_.is_random = false;
   attempt_.max_spares = best_.back().spares;
-  has_met_spares_ = prefix_.has_optional();
+  has_met_spares_ = prefix_.optional_calls() > 0;
   last_progress_ = steps();
   dead_ends_.age();
 }

@@ -53,7 +53,7 @@ class OrderPrefix {
   void each_open(Role role, const Visit& visit) const {
     for (auto id = pending_.first(list_of(role)); is_open(id); id = pending_.next(id)) visit(id);
   }
-  bool has_optional() const { return !optional_.empty(); }
+  std::size_t optional_calls() const { return optional_.size(); }
   // Appends one unused optional call of each kind. Of more than `max_kinds` it takes the recent
   // ones.
   void list_optional(std::size_t max_kinds, std::vector<CallId>& out) const;

@@ -112,7 +112,7 @@ TEST(LargeHistories, TheVerdictIsTheSameForAnyNumberOfThreads) {
   EXPECT_NE(first.find("invalid"), std::string::npos);
 }
 
-// Reads of a, b and a during one write of each. Each has a source, so only a search refutes them.
+// Reads of a, b, a, b and a during two writes of each. Only a search refutes them.
 void append_flickering_reads(std::vector<Op>& ops) {
   const auto add = [&](std::int64_t process, Kind kind, const char* f, const Value& value) {
     Op op{.index = ops.back().index + 1,
@@ -124,14 +124,15 @@ void append_flickering_reads(std::vector<Op>& ops) {
     op.key = ops.back().key;
     ops.push_back(std::move(op));
   };
-  add(0, Kind::invoke, "write", "a");
-  add(1, Kind::invoke, "write", "b");
-  for (const char* value : {"a", "b", "a"}) {
-    add(2, Kind::invoke, "read", {});
-    add(2, Kind::ok, "read", value);
+  const auto add_writes = [&](Kind kind) {
+    for (int writer = 0; writer < 4; ++writer) add(writer, kind, "write", writer < 2 ? "a" : "b");
+  };
+  add_writes(Kind::invoke);
+  for (const char* value : {"a", "b", "a", "b", "a"}) {
+    add(4, Kind::invoke, "read", {});
+    add(4, Kind::ok, "read", value);
   }
-  add(0, Kind::ok, "write", "a");
-  add(1, Kind::ok, "write", "b");
+  add_writes(Kind::ok);
 }
 
 TEST(LargeHistories, OneHardKeyHasTheSameOrderOrViolationForAnyNumberOfThreads) {

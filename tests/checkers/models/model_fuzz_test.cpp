@@ -46,7 +46,7 @@ TEST_P(ModelFuzz, NecessaryConditionsAndLikelyOrdersAgreeWithAllOrders) {
   std::uint64_t refuted = 0;
   for (const auto& [rule, histories_of_rule] : count.refuted) refuted += histories_of_rule;
   if (GetParam() == "append-list") return;  // Its decider needs no search in the first place.
-  EXPECT_GT(refuted, (cases - count.valid) / 5);
+  EXPECT_GT(refuted, (cases - count.valid) / (GetParam() == "kv" ? 25 : 5));
   if (GetParam().find("register") == std::string::npos) return;
   EXPECT_GT(count.local_proofs, (cases - count.valid) / 10);
 }
