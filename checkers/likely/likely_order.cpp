@@ -1,6 +1,7 @@
 #include "checkers/likely/likely_order.h"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "checkers/likely/local_search.h"
@@ -11,7 +12,10 @@ namespace {
 // The search gives up after so many steps for each call, in all and at one place. They are
 // multiplied by the duration of a call, since the exhaustive search that follows grows faster.
 constexpr std::uint64_t least_steps = 20'000, steps_in_all = 100, steps_when_stuck = 20;
+// It grows with each optional call too.
+constexpr std::uint64_t max_steps_for_optional = 20'000'000;
 constexpr Position max_duration = 64;
+constexpr std::size_t effort_before_starting_over = 3;
 constexpr std::size_t max_proofs = 6;  // At one place.
 
 class LikelyOrder {
@@ -38,7 +42,9 @@ class LikelyOrder {
 
   std::uint64_t max_steps(std::uint64_t factor) const {
     const std::uint64_t calls = prefix_.object().calls().size();
+    const std::uint64_t for_optional = factor * calls * prefix_.optional_calls();
     return std::min(least_steps, calls * calls * calls) +
+           std::min(for_optional, max_steps_for_optional) +
            factor * calls * static_cast<std::uint64_t>(std::min(prefix_.duration(), max_duration));
   }
   Position stuck_time() const { return prefix_.time_at(search_.furthest()); }
@@ -63,6 +69,8 @@ class LikelyOrder {
         finding_ = prove_(stuck_time(), proofs++);
         if (finding_.answer == Answer::invalid) return false;
       }
+      if (effort == effort_before_starting_over && has_run_out_ && search_.start_over())
+        return true;
     }
     return false;
   }
@@ -88,22 +96,25 @@ class LikelyOrder {
   // The latest uses of spares. A recent one may be one too many. An older one may be missing here,
   // unless it has an unused twin.
   std::vector<Edit> find_bans(const std::vector<CallId>& open, std::size_t count) {
+    has_run_out_ = false;
     std::vector<CallId> unused;
     prefix_.list_optional(prefix_.object().calls().size(), unused);
     prefix_.object().aim_at(open);
     const auto& best = search_.best();
     std::vector<Edit> out;
-    for (std::size_t step = best.size(); step-- > 0 && out.size() < count &&
-                                         best.size() - step < 4096 * count &&
+    std::set<std::uint32_t> used_up;  // Kinds.
+    for (std::size_t step = best.size(); step-- > 0 && best.size() - step < 4096 * count &&
                                          prefix_.can_return_to(best[step].from);) {
       const CallId id = best[step].move.call;
       const PlannedCall& call = prefix_.call(id);
       const auto is_twin = [&](CallId other) { return prefix_.call(other).kind == call.kind; };
       if (!search_.used_spare(step) || call.due <= stuck_time()) continue;
       const Position age = stuck_time() - prefix_.time_at(best[step].from.rank);
-      const bool helps =
-          count > 8 || prefix_.object().first_helped(id) != UndoableObject::helps_none;
-      if (age < 2 * prefix_.window() || (helps && std::ranges::none_of(unused, is_twin)))
+      const bool helps = prefix_.object().first_helped(id) != UndoableObject::helps_none;
+      const bool is_last = std::ranges::none_of(unused, is_twin);
+      if (is_last && call.role == Role::optional)
+        has_run_out_ |= !used_up.insert(call.kind).second && helps;
+      if (out.size() < count && (age < 2 * prefix_.window() || (is_last && (helps || count > 8))))
         out.push_back({step, id, true});
     }
     return out;
@@ -136,6 +147,7 @@ class LikelyOrder {
   LocalSearch search_;
   const LocalProof& prove_;
   Finding finding_;
+  bool has_run_out_ = false;  // Of some kind of optional calls, which has had several.
 };
 
 }  // namespace
