@@ -687,7 +687,7 @@ TEST(Dossier, NamesOneBugOnceWhateverChecksItFailsAndAWaiverCanNameAGroup) {
   EXPECT_TRUE(dossier_text(dossier).starts_with(
       "Do not ship it: the tests found 2 defects.\n  Cannot restart: cannot load"))
       << dossier_text(dossier);
-  EXPECT_EQ(dossier.failures.at(0).claims, (Names{"recovery", "server-health"}));
+  EXPECT_EQ(dossier.failures.at(0).claims, (std::vector<std::string>{"recovery", "server-health"}));
   EXPECT_EQ(dossier_with({{"*@7", "DB-1"}}).failures.size(), 0U);
   EXPECT_EQ(dossier_with({{"*@8", "DB-1"}}).failures.size(), 2U);
 }
