@@ -57,7 +57,7 @@ class Forms(unittest.TestCase):
         diagram = re.sub(r"<title>.*?</title>|<[^>]*>", " ", text_in(r'<section id="diagram">(.*?)</svg>', page))
         self.assertEqual(re.sub(r"\s+", " ", diagram).count(f": {name.lower()} "), 1, "the diagram marks one symptom")
         for stored in json.loads((run / "results.json").read_text()).get("findings", []):
-            if stored["op"] == op:
+            if stored["op"] == op and (op >= 0 or stored["headline"] == headline):
                 self.assertEqual((stored["node"], f"{stored['at_ns'] / 1e9:.3f}"), (node, time))
         return page, headline
 

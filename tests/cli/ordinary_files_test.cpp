@@ -299,7 +299,9 @@ TEST_F(OrdinaryFiles, RunningOutOfMemoryIsUnknownWhereverItHappens) {
   }
   EXPECT_GT(unknown, 3);
   EXPECT_EQ(code, 0);
-  for (const std::string command : {"convert", "export --to csv"})
+  // With an option of the import, they do not stream.
+  for (const std::string command :
+       {"convert --fail-means observed", "export --to csv --fail-means observed"})
     expect(under(least + 30) + "\"$clew\" " + command + " large.jsonl", 2,
            "large.jsonl: out of memory");
 }

@@ -7,7 +7,11 @@
 namespace clew {
 namespace {
 
-RunRecord ended(RunOutcome outcome) { return {.outcome = outcome, .results = Results{}}; }
+RunRecord ended(RunOutcome outcome) {
+  return {.outcome = outcome,
+          .exit_code = outcome == RunOutcome::not_started ? 4 : 0,
+          .results = Results{}};
+}
 
 // The runs after `first` pass.
 Verification after(const RecordedRate& rate, const std::vector<RunOutcome>& first) {

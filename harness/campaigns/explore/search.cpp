@@ -202,7 +202,7 @@ class Search {
       return trial;
     };
     return {start, [this, watched, learn = std::move(learn)](const RunRecord& trial) {
-              for (sim::WatchedFiles& news : *watched) functions_.see(std::move(news));
+              for (const sim::WatchedFiles& news : *watched) functions_.see(news);
               out_.took = Clock::now() - start_;
               learn(trial);
             }};

@@ -1,5 +1,6 @@
 #include "harness/campaigns/launcher/run_journal.h"
 
+#include "harness/campaigns/shards/shard.h"
 #include "harness/error.h"
 #include "harness/io/atomic_file.h"
 #include "harness/io/json_fields.h"
@@ -23,9 +24,11 @@ RunJournal::RunJournal(std::filesystem::path file, const Resume& resume) : file_
   read_run_journal(file_, [&](const Value& line, const RunStamp& stamp) {
     if (resume(line, stamp)) kept += to_json(line) + "\n";
   });
-  std::error_code ignored;  // The write reports it.
-  std::filesystem::create_directories(file_.parent_path(), ignored);
-  write_file_atomically(file_, kept);  // Without a line that a kill has cut.
+  std::error_code error;
+  std::filesystem::create_directories(file_.parent_path(), error);
+  if (error) throw cannot_make_in_store(file_.parent_path(), error);
+  // Without a line that a kill has cut.
+  if (std::filesystem::exists(file_, error)) write_file_atomically(file_, kept);
 }
 
 void RunJournal::add(const Value& line, const RunStamp& stamp) try {
