@@ -20,7 +20,7 @@ RUNS = 4
 OPTIONS = "--cluster=sim", "--rate=60", "--keys=2", "--time-limit=2", "--schedule=kill.toml"
 MATRIX = f"""
 options = {{ cluster = "sim", rate = 60, keys = 2, time-limit = 2, schedule = "kill.toml" }}
-matrix = [{{ system = "my.toml", seeds = {RUNS} }}]
+matrix = [{{ system = "my.toml", workload = "register", seeds = {RUNS} }}]
 """
 
 

@@ -142,6 +142,9 @@ class Campaign {
     CampaignJournal earlier = read_campaign_journal(folder_);
     earlier.subject.edition = dossier_edition;  // Its runs are evidence under today's rules too.
     std::string difference = subject_difference(earlier.subject, journal().subject);
+    // Servers that could be simulated before, and no longer can, are hardly the same.
+    if (!earlier.subject.build.empty() && journal().subject.build.empty())
+      difference = "build of the servers";
     if (has_seed && earlier.seed != journal().seed) difference = "seed";
     if (!difference.empty())
       throw UsageError("--batch " + journal().batch + ": it had another " + difference +
