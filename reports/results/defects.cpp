@@ -44,7 +44,7 @@ bool repeats_words(const RuledFinding& one, const RuledFinding& other) {
   const std::string &text = one.signature.text, &said = other.signature.text;
   const std::size_t ending = other.checker == "server-health" ? said.size() : said.rfind("; ");
   if (ending == std::string::npos) return false;
-  const std::string message = lasting_pattern(said.substr(0, ending));
+  const std::string message = lasting_pattern(split_by(said.substr(0, ending), "; ").back());
   if (one.checker != other.checker && !message.empty() && has_quoted_part(text, message))
     return true;
   const std::string logged = with_readable_log(said);

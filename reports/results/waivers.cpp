@@ -129,7 +129,7 @@ std::vector<std::string> waived_sentences(const Results& results) {
     const std::string reason = plain(it.waiver->reason, 200), seen = plain(it.sentence, 600);
     sentences.push_back(reason.find('(') == std::string::npos
                             ? "Waived as known (" + reason + "): " + seen
-                            : "Waived as known: " + reason + ". " + capitalized(seen));
+                            : "Waived as known, " + reason + ": " + seen);
   }
   if (count > most_listed_waivers)
     sentences.push_back("results.json has " +

@@ -162,6 +162,8 @@ TEST(Defects, AFailedStartWithTheWordsOfACopyStandsForBoth) {
                   "cannot load /a/1.key: cut short; exited with 1"};
   Seen real{"incidents", "exited", "cannot load /b/2.key: cut short; exited with 1"};
   EXPECT_EQ(defects_of(failing_with({copy, real, stall})), Names{"Exited: cannot loa"});
+  real.text = "==> Cannot start: /b/2.k...; cannot load /b/2.k...; exited with 1";
+  EXPECT_EQ(defects_of(failing_with({copy, real, stall})).size(), 1U);
   real.text = "no quorum file; exited with 1";
   EXPECT_EQ(defects_of(failing_with({copy, real, stall})).size(), 2U);
 }

@@ -40,7 +40,7 @@ TEST(RaftCluster, MembersThatDifferEndARunThatFailsFastThoughNobodyReads) {
   const CommandResult result = test_raft(
       {"--bug=M20", "--mix=0:1:0", "--nemesis=scenario:unanswered", "--seed=1", "--fail-fast"});
   EXPECT_EQ(result.exit_code, 1) << result.out << result.err;
-  EXPECT_NE(result.out.find("Members differ"), std::string::npos) << result.out;
+  EXPECT_NE(result.out.find("eplica divergence on "), std::string::npos) << result.out;
   EXPECT_NE(result.out.find("ended at the first violation"), std::string::npos) << result.out;
 }
 
