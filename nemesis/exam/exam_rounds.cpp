@@ -23,7 +23,7 @@ constexpr double least_stretch = 0.5;
 // A step outlasts the limit of the liveness check by this much, which counts up to the last
 // request.
 constexpr Nanos outage_margin = 8s;
-constexpr int most_misses = 3, most_misses_up_to_system = 2;
+constexpr int most_misses = 3, most_misses_up_to_system = 2, most_spoiled_rounds = 6;
 constexpr int growth_after_miss = 3;
 // A round at one node counts for all groups that it leads, so a few reach nearly all.
 constexpr std::size_t group_rounds_per_node = 4;
@@ -182,7 +182,13 @@ void ExamRounds::judge(State& state, const std::vector<FaultRecord>& round) {
   });
   if (it == state.cases.end()) return;
   it->miss = miss_of(*state.experiment, round);
-  if (it->miss && it->miss->is_spoiled && it->drawn - it->met >= most_misses) it->miss.reset();
+  if (it->miss && it->miss->is_spoiled) {
+    if (++it->spoiled < most_spoiled_rounds) {  // No miss: more time would not have helped.
+      it->drawn = it->met + it->missed;
+      return;
+    }
+    it->miss.reset();
+  }
   ++(it->miss ? it->missed : it->met);
   it->drawn = std::max(it->drawn, it->met + it->missed);
   if (it->miss) return;

@@ -43,7 +43,7 @@ class ExamRounds final : public rounds::Source {
  private:
   struct Case {
     std::string target{};
-    int drawn = 0, met = 0, missed = 0;
+    int drawn = 0, met = 0, missed = 0, spoiled = 0;
     std::optional<Miss> miss{};  // The last.
   };
   struct State {

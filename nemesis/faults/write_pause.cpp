@@ -20,8 +20,10 @@ class WritePause final : public Fault {
   static constexpr std::string_view name = "write-pause";
   static constexpr std::string_view summary =
       "makes the clients stop writing and only read and watch, so that the cluster is idle";
-  static constexpr std::array<OptionSpec, 1> options{{
+  static constexpr std::array<OptionSpec, 2> options{{
       {"until-read", OptionSpec::Kind::flag, "", "do not end before each node has served a read"},
+      {"for-canaries", OptionSpec::Kind::flag, "",
+       "do nothing in a workload without canaries, whose own writes stand for them"},
   }};
 
   static FaultEffects effects(const FaultRecord& /*record*/) {
@@ -32,7 +34,8 @@ class WritePause final : public Fault {
     return {.colour = "#5d6b9e", .in_searches = true, .helper = FaultUses::Helper::always};
   }
 
-  explicit WritePause(const Options& given) : until_read_(given.flag("until-read")) {}
+  explicit WritePause(const Options& given)
+      : until_read_(given.flag("until-read")), for_canaries_(given.flag("for-canaries")) {}
 
   std::vector<std::string> targets() const override { return {"all"}; }
   bool in_all() const override { return false; }
@@ -41,6 +44,7 @@ class WritePause final : public Fault {
     const std::vector<int> clients = pick_clients(arena, "all", rng, deadline);
     if (!order.target.empty() && order.target != "all")
       throw HarnessError("it pauses the writes of all clients; use target = \"all\"");
+    if (is_needless(arena)) return hit_clients(clients);
     arena.asker->pause_writes(true);
     paused_ = true;
     drained_ = std::max(Clock::now(), arena.asker->last_write_due()) + drain_time;
@@ -48,6 +52,7 @@ class WritePause final : public Fault {
   }
 
   Evidence verify(Arena& arena) override {
+    if (is_needless(arena)) return {.holds = true, .text = "the workload has no canaries"};
     if (arena.asker->changed_since(drained_)) return {.text = "the clients went on writing"};
     if (Clock::now() < drained_ + drain_time) return {.text = "it was too short to tell"};
     return {.holds = true, .text = "no new write succeeded"};
@@ -70,7 +75,11 @@ class WritePause final : public Fault {
   // On a busy machine a client sends its request late.
   static constexpr Nanos drain_time = std::chrono::milliseconds(100);
 
-  const bool until_read_;
+  bool is_needless(const Arena& arena) const {
+    return for_canaries_ && arena.asker->canaries() == nullptr;
+  }
+
+  const bool until_read_, for_canaries_;
   bool paused_ = false;
   Deadline drained_{};
   std::optional<Deadline> due_;

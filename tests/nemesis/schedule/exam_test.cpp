@@ -66,7 +66,7 @@ TEST(Experiments, NameOnlyStepsThatTheyHaveAndReplayAsOneRound) {
 
 TEST(ExamRounds, ARoundThatASnapshotSpoiledIsRepeatedButTheLastTryCounts) {
   ExamRounds exam(plan_of({"deposed-leads"}));
-  for (int tries = 0; tries < 3; ++tries) {
+  for (int tries = 0; tries < 6; ++tries) {
     EXPECT_EQ(first_result(exam).status, Status::open);
     play(exam, draw_from(exam));
   }

@@ -59,13 +59,13 @@ void log_line(const std::string& text) {
 }
 
 // The lines by which clew knows what a node goes through.
-void log_changes(const std::vector<Record>& records, Index last) {
+void log_changes(const std::vector<Record>& records, Index last, Index applied) {
   for (const Record& record : records) {
     if (const auto* append = std::get_if<Append>(&record)) {
       if (append->index <= last) log_line("overwrites its log");
       last = append->index;
     } else if (const auto* snapshot = std::get_if<Snapshot>(&record)) {
-      log_line(snapshot->index > last ? "installs a snapshot" : "takes a snapshot");
+      log_line(snapshot->index > applied ? "installs a snapshot" : "takes a snapshot");
       last = std::max(last, snapshot->index);
     }
   }
@@ -232,8 +232,9 @@ void Server::save(const Work& work) try {
 }
 
 void Server::work() {
+  const Index applied = replica_.applied();
   const Work work = replica_.take();
-  log_changes(work.records, journal_.log().last());
+  log_changes(work.records, journal_.log().last(), applied);
   save(work);
   for (const auto& [id, where] : replica_.consensus().log().members()) meet(id, where);
   for (const Message& message : work.messages)
