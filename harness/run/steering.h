@@ -92,6 +92,7 @@ class Steering {
   bool checks_after(const std::vector<FaultRecord>& round) const;
   bool await_groups(const std::stop_token& stop);
   bool follow_one_leader(const std::stop_token& stop);
+  void await_voters(const std::stop_token& stop);
   bool await_service(Nanos since, const std::stop_token& stop);
   void check_recovery(const std::vector<FaultRecord>& round, const std::stop_token& stop);
   bool may_stall(const std::string& node) const;
@@ -147,6 +148,7 @@ class Steering {
   bool has_stalled_ = false;      // One finding is enough: each takes half a minute.
   std::atomic<bool> awaits_node_{false}, ends_load_{false};
   int leader_disputes_ = 0;  // In a row.
+  bool gave_up_on_voters_ = false;
   int recovery_checks_ = 0, restores_ = 0;
   std::atomic<Nanos> extra_time_{}, load_held_until_{};
   std::atomic<bool> has_overrun_{

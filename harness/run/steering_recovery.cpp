@@ -4,6 +4,7 @@
 
 #include "checkers/oracles/stall_limit.h"
 #include "harness/capabilities/groups.h"
+#include "harness/capabilities/voters.h"
 #include "harness/run/manual_recovery.h"
 #include "harness/run/steering.h"
 #include "harness/store/run_journals.h"
@@ -21,6 +22,7 @@ constexpr Nanos survey_timeout = std::chrono::milliseconds(80);
 constexpr Nanos harmless_check = std::chrono::milliseconds(200);
 constexpr Nanos short_quiet = std::chrono::milliseconds(50);
 constexpr Nanos quick_start = std::chrono::milliseconds(400);
+constexpr Nanos voters_poll = std::chrono::milliseconds(500);
 constexpr int pause_in_percent = 4;  // Of --nemesis-interval, between rounds.
 constexpr Nanos longest_leader_dispute = std::chrono::milliseconds(1500);
 
@@ -63,6 +65,7 @@ bool Steering::recover_from(const std::vector<FaultRecord>& round, const std::st
   }
   record_recovery(round, stop);
   restore_nodes(stop);
+  if (has_open_experiments()) await_voters(stop);
   check_recovery(round, stop);
   after_round_(round, stop);
   sleep_for(feedback_.load.end_recovery(), stop);
@@ -180,6 +183,21 @@ bool Steering::follow_one_leader(const std::stop_token& stop) {
                                        Clock::now() + longest_leader_dispute, stop);
   leader_disputes_ = agree ? 0 : leader_disputes_ + 1;
   return agree;
+}
+
+// A system may take the vote from a node that was away, and give it back only after a quiet while.
+// Until then, an experiment's minority may be all that it can spare.
+void Steering::await_voters(const std::stop_token& stop) {
+  auto* listing = dynamic_cast<ListsVoters*>(&system_);
+  if (listing == nullptr) return;
+  const auto lacks_voters = [&](const Node& via) {
+    const auto listed = listing->voters(cluster_, via, Clock::now() + voters_poll);
+    return listed && listed->size() < cluster_.nodes().size();
+  };
+  const Nanos begin = run_.now();
+  while (!gave_up_on_voters_ && std::ranges::any_of(cluster_.nodes(), lacks_voters) &&
+         sleep_for(voters_poll, stop))
+    gave_up_on_voters_ = run_.now() > begin + progress_limit;
 }
 
 void Steering::check_recovery(const std::vector<FaultRecord>& round, const std::stop_token& stop) {
