@@ -578,7 +578,7 @@ describe('the logs', () => {
 
   test('say so when the page has no line near the view', async () => {
     const { page, close } = await browser.open(withGap(), { hash: '#t=19.5-20.5' });
-    const marker = page.locator('tr.moment', { hasText: 'the middle of the view' });
+    const marker = page.locator('tr.moment', { hasText: /^20\.000 s.*the middle of the view/s });
     assert.match(await marker.innerText(), /^20\.000 s.*no line from then, only from 18\.0 s earlier and 34\.0 s later/s);
     await close();
   });
