@@ -136,8 +136,8 @@ class ExploreCommand final : public Subcommand {
                             .shard = shards_.shard,
                             .budget = budget_,
                             .is_simulated = test.simulated,
-                            .build = build_of(subject),
                             .comparison = {.is_gated = !gate_.empty()}};
+    name_build(exploration, subject);
     const RunDir dir = RunDir::create(test.store, explorations_folder, exploration.started);
     if (!call.voice.quiet && call.voice.progress != ProgressStyle::json)
       std::fprintf(stderr, "clew: exploring %s with seed %s, recording in %s\n",
@@ -179,12 +179,17 @@ class ExploreCommand final : public Subcommand {
   }
 
  private:
-  // Only a corpus compares builds, so only it is worth the run that shows what the servers read.
-  std::string build_of(const explore::Subject& subject) const {
-    if (!corpus_.empty())
-      if (const ServerBuild build(subject.test(), subject.system()); build.is_known())
-        return build.digest();
-    return digest_of_named_files(subject.test(), subject.system());
+  // Only a corpus and shards compare builds, so only they are worth the run that shows what the
+  // servers read.
+  void name_build(Exploration& exploration, const explore::Subject& subject) const {
+    const ServerBuild build = corpus_.empty() && shards_.shard.empty()
+                                  ? ServerBuild()
+                                  : ServerBuild(subject.test(), subject.system());
+    const bool is_known = build.is_known();
+    exploration.build =
+        is_known ? build.digest() : digest_of_named_files(subject.test(), subject.system());
+    if (!shards_.shard.empty())
+      exploration.shared_build = is_known ? build.portable_digest() : exploration.build;
   }
 
   // The same command line for clew test.

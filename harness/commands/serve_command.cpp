@@ -1,4 +1,5 @@
 #include <cstdio>
+#include <filesystem>
 
 #include "harness/cli/serve/site.h"
 #include "harness/cli/subcommand.h"
@@ -23,6 +24,10 @@ class ServeCommand final : public Subcommand {
   }
 
   int run(const Invocation& call) override {
+    if (std::error_code none; !std::filesystem::is_directory(store_, none))
+      std::fprintf(stderr,
+                   "clew: warning: there is no folder %s yet; name the store with --store\n",
+                   store_.c_str());
     Site site(store_);
     serve_http(port_, std::bind_front(&Site::answer, &site), [&](unsigned port) {
       std::printf(call.voice.json

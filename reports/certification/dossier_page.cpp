@@ -49,6 +49,7 @@ class DossierPage {
     std::string style(dossier_style());
     if (!dossier_.sweep.operations.empty()) style += sweep_style();
     if (dossier_.edition > third_dossier_edition) style += narrow_style();
+    if (dossier_.edition > fourth_dossier_edition) style += screen_style();
     const std::string policy =
         "default-src 'none'; style-src 'sha256-" + base64_encode(sha256(style)) + "'";
     page_.raw("<!DOCTYPE html>\n").open("html", {{"lang", "en"}}).open("head");

@@ -137,8 +137,9 @@ struct Exploration {
   FunctionCoverage code{};  // Once the search has ended.
   SweepGrid sweep{};
   std::vector<ExploredSource> sources{};
-  std::string build{};  // The digest of the servers.
-  std::string mode{};   // The options of the system that the user gave.
+  std::string build{};         // The digest of the servers.
+  std::string shared_build{};  // Of a shard: that digest without the operating system's files.
+  std::string mode{};          // The options of the system that the user gave.
   // With a corpus.
   std::vector<AbsentFinding> absent{};
   BuildComparison comparison{};

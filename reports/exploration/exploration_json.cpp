@@ -101,6 +101,7 @@ static void fields(JsonFields& json, Exploration& it) {
   json("finished", it.is_finished)("interrupt", it.interrupt);
   json.derived("exit_code", [&] { return it.exit_code(); });
   json("election_ns", it.election)("findings", it.findings).optional("build", it.build);
+  json.optional("shared_build", it.shared_build, !it.shared_build.empty());
   json.optional("mode", it.mode, !it.mode.empty());
   json.optional("not_seen_again", it.absent).optional("comparison", it.comparison);
   json.derived("losses", [&] { return losses_in(it.comparison); });

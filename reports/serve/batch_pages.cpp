@@ -18,6 +18,7 @@ bool batch_mentions(const BatchDigest& batch, const std::string& wanted) {
                      time_text(batch.started) + "\n" + batch.stamp + "\n" + batch.batch;
   for (const ListedFinding& finding : batch.findings)
     text += "\n" + finding.title + "\n" + finding.sentence;
+  for (const std::string& note : batch.notes) text += "\n" + note;
   return ascii_lower(text).find(wanted) != std::string::npos;
 }
 

@@ -119,6 +119,19 @@ class Tests(Batch, Case):
         self.clew(*words, "--mode=unused", "--op-timeout=1s")
         self.assertEqual(len(list(self.home.glob("store/my-register/2*"))), 3)
 
+    def test_another_value_of_a_reference_or_a_private_file_repeats_the_runs(self):
+        secret = self.home / "token"
+        secret.write_text("first-value")
+        (self.home / "build.py").chmod(0o600)
+        with (self.home / "my.toml").open("a") as file:
+            file.write("# {file:token}\n")
+        self.clew(*self.words)
+        self.assertNotIn("repeating", self.clew(*self.words))
+        secret.write_text("other-value")
+        self.assertIn(f"repeating {RUNS} runs", self.clew(*self.words))
+        self.build("same")  # As long as "none".
+        self.assertIn(f"repeating {RUNS} runs", self.clew(*self.words))
+
     def test_a_damaged_journal_is_named(self):
         words = [it.replace(str(RUNS), "1") if "count" in it else it for it in self.words]
         self.clew(*words)
@@ -154,6 +167,14 @@ class Search(Command, Case):
     def check_other_build(self):
         super().check_other_build()
         self.assertEqual(len(self.lines()[0]["builds"]), 2)
+
+    def test_shards_of_two_builds_are_no_pass(self):
+        words = [it for it in self.words if not it.startswith(("--corpus", "--budget"))]
+        for batch, second, code in ("same", "none", 0), ("mixed", "other", 4):
+            for shard, build in ("1/2", "none"), ("2/2", second):
+                self.build(build)
+                self.clew(*words, "--budget=15s", f"--batch={batch}", f"--shard={shard}")
+            self.assertEqual("different builds" in self.clew("collect", f"--batch={batch}", code=code), code == 4)
 
 
 class Minimization(Command, Case):

@@ -64,6 +64,7 @@ std::vector<Exploration> read_attempts(const std::vector<StoredShard>& shards) {
     Exploration read = read_shard(shard.path);
     const auto same = std::ranges::find_if(attempts, [&](const Exploration& it) {
       return it.shard == read.shard && it.seed == read.seed &&
+             it.shared_build == read.shared_build &&
              exploration_title(it) == exploration_title(read);
     });
     if (same == attempts.end())
@@ -88,6 +89,11 @@ std::vector<std::string> missing_shards(const std::vector<Exploration>& attempts
   for (const Exploration& it : attempts)
     is_complete[parse_shard(it.shard).index] |= it.is_finished && it.interrupt == 0;
   std::vector<std::string> missing;
+  for (const Exploration& it : attempts)
+    if (missing.empty() && it.shared_build != first.shared_build)
+      missing.push_back(
+          "shards " + first.shard + " and " + it.shard +
+          " searched different builds of the servers; give each build its own --batch");
   for (std::size_t index = 1; index <= count && missing.size() < most_named; ++index) {
     const auto known = is_complete.find(index);
     if (known != is_complete.end() && known->second) continue;

@@ -6,6 +6,7 @@
 
 #include "harness/campaigns/launcher/launcher.h"
 #include "harness/campaigns/launcher/scratch.h"
+#include "harness/campaigns/launcher/secret_digest.h"
 #include "harness/cli/images.h"
 #include "harness/cli/options/masked_options.h"
 #include "harness/cli/options/run_command.h"
@@ -13,9 +14,11 @@
 #include "harness/cli/simulated/changed_inputs.h"
 #include "harness/cli/simulated/guest_places.h"
 #include "harness/cli/simulated/input_hashes.h"
+#include "harness/io/atomic_file.h"
 #include "harness/io/json_fields.h"
 #include "harness/io/record_fields.h"
 #include "harness/io/sha256.h"
+#include "harness/secrets/references.h"
 #include "harness/store/simulation_file.h"
 #include "harness/systems/described/described_system.h"
 #include "harness/util/text.h"
@@ -88,6 +91,15 @@ std::vector<fs::path> files_read_by(const RunRecord& run) {
   return files;
 }
 
+// What the references in `text` stand for. One that has no value stops the runs anyway.
+std::string values_of_references(std::string_view text, const fs::path& folder) {
+  std::string values;
+  for (std::size_t at = 0; (at = text.find('{', at)) != text.npos; ++at)
+    if (const std::size_t length = reference_length(text.substr(at)); length > 0)
+      values += expand_references(text.substr(at, length), folder) + "\n";
+  return values;
+}
+
 // The default workload comes first, so that the result does not depend on that of `test`. Empty if
 // the servers cannot be simulated.
 std::vector<fs::path> probed_files(const TestArguments& test) {
@@ -147,6 +159,15 @@ std::string ServerBuild::changed_file() const {
   return {};
 }
 
+std::string ServerBuild::secret_contents() const {
+  constexpr std::uintmax_t largest_read = 1U << 20U;
+  std::string contents;
+  for (const auto& [file, hash] : files_)
+    if (std::error_code none; hash.ends_with(" bytes") && fs::file_size(file, none) <= largest_read)
+      contents += read_file(file);
+  return contents;
+}
+
 TestIdentity::TestIdentity(const TestArguments& test, const ServerBuild& build) : build_(build) {
   if (!build.is_known()) return;
   TestArguments masked = test;
@@ -162,6 +183,12 @@ TestIdentity::TestIdentity(const TestArguments& test, const ServerBuild& build) 
                  (fs::is_regular_file(value, none) ? hash_of_input(value) : value));
   }
   for (const KnownIssue& issue : test.known_issues) parts.insert(JsonFields::line(issue));
+  const KeptDescription description(description_to_keep(test.system));
+  if (const std::string secrets = build.secret_contents() +
+                                  values_of_references(description.text, description.folder) +
+                                  values_of_references(join(test.given, " "), {});
+      !secrets.empty())
+    parts.insert(secret_digest(secrets));
   digest_ = short_digest(parts);
 }
 

@@ -27,7 +27,8 @@ class ServerBuild {
   // Without the files of the operating system, which may differ among the machines of a batch.
   const std::string& portable_digest() const { return portable_; }
 
-  std::string changed_file() const;  // Since it was taken; empty if there is none.
+  std::string changed_file() const;     // Since it was taken; empty if there is none.
+  std::string secret_contents() const;  // Of the files whose hashes may not be stored.
   bool lacks(const std::string& file) const { return is_probed_ && !files_.contains(file); }
 
  private:
