@@ -54,6 +54,7 @@ std::unique_ptr<Process> spawn(std::vector<std::string> words, const fs::path& l
 class ServeTest : public ::testing::Test {
  protected:
   void serve() {
+    std::filesystem::create_directories(store());
     server_ = spawn({"serve", "--port", "0", "--store", store().string()}, folder_.path() / "said");
     const std::string before = "http://127.0.0.1:";
     ASSERT_TRUE(until(std::chrono::seconds(60), [&] {

@@ -100,6 +100,7 @@ TEST(Findings, AReignBeginsWithItsElectionNotWithThePollThatSawIt) {
   using std::chrono::milliseconds;
   Results results = found_between(10, 14, {});
   results.leaders = {{"n1", 4, seconds(0), seconds(14)}, {"n3", 5, seconds(15), seconds(20)}};
+  results.findings.clear();
   for (const char* node : {"n3", "n1", "n2"})
     results.findings.push_back(
         {.at = seconds(14), .op = 7, .node = node, .window = {seconds(10), seconds(14)}});
