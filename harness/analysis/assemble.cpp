@@ -455,6 +455,9 @@ void conclude(Results& results, bool faults_were_asked_for) {
     case Outcome::unknown:
       results.exit_code =
           results.cause.is(cause_code::internal_error) ? exit_internal : exit_unknown;
+      // Whether or not the system makes that claim, the run fails.
+      if (results.cause.is("unstated-claim") && std::ranges::any_of(results.gates, failed))
+        results.exit_code = exit_gate_failed;
       results.sentence = undecided(results, only_faults_missing) + what_was_promised(results);
       break;
   }

@@ -27,12 +27,12 @@ bool is_error_code(std::string_view text, std::size_t at, std::size_t end) {
   const bool goes_on = end + 1 < text.size() && text[end] != ' ' && is_ascii_digit(text[end + 1]);
   if (goes_on || !std::ranges::all_of(text.substr(at, end - at), is_ascii_digit)) return false;
   std::string_view label = text.substr(0, at);
-  label = label.substr(0, label.find_last_not_of(" \"':=#(") + 1);
+  label = label.substr(0, label.find_last_not_of(" \"':=#(-") + 1);
   std::size_t start = label.size();
   while (start > 0 && is_ascii_letter(label[start - 1])) --start;
   label.remove_prefix(start);
   // ERROR is a log level, which a process id may follow.
-  constexpr std::array labels{"code", "errno", "error", "assertion", "msgid"};
+  constexpr std::array labels{"code", "errno", "error", "assertion", "msgid", "exit", "rc"};
   return label.ends_with("Code") ||
          (label != "ERROR" && std::ranges::count(labels, ascii_lower(label)) > 0);
 }

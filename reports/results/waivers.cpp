@@ -123,17 +123,21 @@ std::string waiver_reasons(const Results& results) {
 
 std::vector<std::string> waived_sentences(const Results& results) {
   std::vector<std::string> sentences;
+  std::vector<KnownIssue> named;
   std::size_t count = 0;
   for (const RuledFinding& it : leading_findings(results)) {
-    if (!it.waiver || ++count > most_listed_waivers) continue;
+    if (!it.waiver) continue;
+    ++count;
+    if (named.size() == most_listed_waivers || std::ranges::count(named, *it.waiver) > 0) continue;
+    named.push_back(*it.waiver);
     const std::string reason = plain(it.waiver->reason, 200), seen = plain(it.sentence, 600);
     sentences.push_back(reason.find('(') == std::string::npos
                             ? "Waived as known (" + reason + "): " + seen
                             : "Waived as known, " + reason + ": " + seen);
   }
-  if (count > most_listed_waivers)
-    sentences.push_back("results.json has " +
-                        counted(count - most_listed_waivers, "more waived finding") + ".");
+  if (count > named.size())
+    sentences.push_back("results.json has " + counted(count - named.size(), "more waived finding") +
+                        ".");
   return sentences;
 }
 

@@ -25,11 +25,11 @@ class Errors(Store):
 
 
 class GrayFailures(Store):
-    def silence_connections(self, flaw, facts, code):
+    def silence_connections(self, flaw, facts, code, *more):
         (self.home / "faults.toml").write_text(
             '[[fault]]\nfault = "connection"\nkind = "hold"\nall = true\ntarget = "all"\nat = "3s"\nlasts = "65s"')
         self.describe(flaw, f"{LEADER}facts.{facts}")
-        self.play("--schedule=faults.toml", "--time-limit=85", "--rate=3", code=code)
+        self.play("--schedule=faults.toml", "--time-limit=85", "--rate=3", *more, code=code)
 
     def test_a_store_that_replaces_silent_connections(self):
         self.silence_connections("Sound", 'claims = ["gray-failures"]', code=0)
@@ -40,6 +40,9 @@ class GrayFailures(Store):
                 self.silence_connections("TrustsConnections", facts, code)
                 claims = json.loads((self.home / "store/latest/results.json").read_text())["claims"]
                 self.assertNotIn(next(it["status"] for it in claims if it["name"] == "progress"), ("held", "not-tested"))
+
+    def test_a_gate_fails_whatever_the_system_claims(self):
+        self.silence_connections("TrustsConnections", "lacks = []", 3, "--gate=outage<10s")
 
     def test_a_claim_must_be_known_and_not_declined(self):
         for facts, message in (('{ claims = ["gray-failure"] }', "did you mean 'gray-failures'"),

@@ -92,7 +92,7 @@ TEST(TextPattern, LeavesOutTheNamesInADate) {
 
 TEST(TextPattern, KeepsANumberThatIsCalledACode) {
   for (const char* text : {R"(Fatal assertion","attr":{"msgid":40486)", "failed, errorCode=17",
-                           "No space left (os error 28"})
+                           "No space left (os error 28", "fatal: the library called exit(-21"})
     EXPECT_EQ(text_pattern(text), text);
   EXPECT_EQ(text_pattern("ERROR 4711 cannot decode 12 bytes"), "ERROR * cannot decode * bytes");
   EXPECT_EQ(text_pattern("error 12:00:01 stop"), "error * stop");
@@ -190,6 +190,15 @@ TEST(Waivers, KnowWhichCannotBeAboutTheHistory) {
   EXPECT_TRUE(may("my:register:cas-register:stale-read:*"));
   EXPECT_FALSE(may("my:lock:*"));
   EXPECT_FALSE(may("my:register:-:crashed:-"));
+}
+
+TEST(Waivers, OneThatMatchesTwoDefectsIsNamedOnce) {
+  Results results = with_two_panics();
+  results.known_issues.push_back({.fingerprint = "*", .reason = "DB-1"});
+  rule_findings(results);
+  EXPECT_EQ(waived_sentences(results),
+            (std::vector<std::string>{"Waived as known (DB-1): n1 said so.",
+                                      "results.json has 1 more waived finding."}));
 }
 
 TEST(Waivers, ARunIsWaivedOnlyWithAllItsFindings) {
