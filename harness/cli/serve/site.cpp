@@ -103,7 +103,10 @@ HttpAnswer Site::answer(const std::string& target) {
   const std::string path = target.substr(0, mark);
   const Query query(mark == std::string::npos ? std::string_view()
                                               : std::string_view(target).substr(mark + 1));
-  if (path == "/") return page(store_page({store_.runs(), batches_.all()}, query));
+  if (path == "/") {
+    last_overview_ = target;
+    return page(store_page({store_.runs(), batches_.all()}, query));
+  }
   if (path == "/batches") return page(batch_list_page({{}, batches_.all()}, query));
   if (path == "/trend") return trend(query);
   if (path == "/compare") return compare(query);
@@ -171,7 +174,7 @@ bool Site::is_own_page(const StorePath& parts) const {
 }
 
 std::vector<LinkBack> Site::links_back(const StorePath& parts) {
-  std::vector<LinkBack> links{{"← Overview", "/"}};
+  std::vector<LinkBack> links{{"← Overview", last_overview_}};
   const BatchDigest* batch = batch_of(batches_.all(), parts);
   const bool is_of_batch = parts.size() == 3 && store_.is_batch(parts[0], parts[1]);
   if (batch != nullptr && !is_of_batch)

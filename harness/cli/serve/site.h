@@ -36,6 +36,7 @@ class Site {
 
   StoreView store_;
   StoredBatches batches_{store_};
+  std::string last_overview_ = "/";  // With its filter, which the way back keeps.
 };
 
 }  // namespace clew

@@ -117,6 +117,13 @@ describe('links', () => {
     assert.deepEqual(bad, []);
   });
 
+  test('lead back to the overview with its filter', async (t) => {
+    const { page } = await open(t, '?verdict=violation');
+    await page.locator('tbody a[href$="report.html"]').first().click();
+    await follow(page, '← Overview');
+    assert.match(page.url(), /\?verdict=violation$/);
+  });
+
   test("lead to a dossier's waived claim, its run, and back", async (t) => {
     const { page, bad } = await open(t, '');
     assert.match(await follow(page, 'the claim durability'), /^Certification tests of etcd 3\.7\.2/);
