@@ -57,7 +57,8 @@ class SourceSweep {
     CallId last = no_call;
     CallId next = no_call;  // and the first that has not.
     std::uint32_t begun = 0;
-    CallId seen_by = no_call;  // If `ret` is the return of this call, which saw the only writer.
+    // The first writer counts as returned with `seen_by`, which saw it before another had begun.
+    CallId spent = no_call, seen_by = no_call;
   };
 
   // What shows that no write that has begun can be the source; null if one can.
@@ -81,8 +82,10 @@ class SourceSweep {
     Refutation found{Rule::overwritten, id, barrier->call,
                      some_writer(writers.last != no_call ? fact : barrier->fact)};
     // The witness is needed only if the writer's own return is too late.
-    if (writers.seen_by != no_call && calls_[writers.last].ret > barrier->inv)
+    if (writers.spent != no_call && calls_[writers.spent].ret > barrier->inv) {
       found.others = {writers.seen_by};
+      if (writers.spent != writers.last) found.others.push_back(writers.spent);
+    }
     return found;
   }
 
@@ -115,7 +118,7 @@ class SourceSweep {
       Writers& writers = writers_[access.fact];
       writers.next = next_writer_[at];
       ++writers.begun;
-      if (calls_[id].ret > writers.ret) writers = {calls_[id].ret, id, writers.next, writers.begun};
+      if (calls_[id].ret > writers.ret) writers.ret = calls_[id].ret, writers.last = id;
       relist(access.cell);
     }
   }
@@ -139,6 +142,7 @@ class SourceSweep {
   void note_effect(Writers& writers, CallId seen_by) const {
     if (writers.begun != 1 || writers.ret <= calls_[seen_by].ret) return;
     writers.ret = calls_[seen_by].ret;
+    writers.spent = writers.last;
     writers.seen_by = seen_by;
   }
 

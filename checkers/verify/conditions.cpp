@@ -220,18 +220,23 @@ class Conditions {
     return std::ranges::any_of(wanted, [&](const auto& want) {
       const auto& [cell, value] = want;
       if (!since.contains(cell)) return sources[cell].empty();
-      const auto is_gone = [&](const Call* writer) { return writer->ret < since.at(want.first); };
-      return std::ranges::all_of(sources[cell], is_gone) ||
-             (sources[cell].size() == 1 && was_seen_before(cell, value, since.at(cell), call));
+      const Calls& writers = sources[cell];
+      return std::ranges::all_of(writers, [&, time = since.at(cell)](const Call* writer) {
+        return writer->ret < time || was_seen_before(want, *writer, writers, time, call);
+      });
     });
   }
-  // Then the only write of the value had taken effect, and it cannot do so again for `call`.
-  bool was_seen_before(const std::string& cell, const std::string& value, std::int64_t time,
-                       const Call& call) const {
-    return value != initial() && std::ranges::any_of(core_, [&](const Call* other) {
+  // When no other write of the value had begun. So `writer` cannot take effect again for `call`.
+  bool was_seen_before(const Cells::value_type& want, const Call& writer, const Calls& writers,
+                       std::int64_t time, const Call& call) const {
+    return want.second != initial() && std::ranges::any_of(core_, [&](const Call* other) {
+             const auto is_alone = [&](const Call* it) {
+               return (it == &writer) != other->before(*it);
+             };
              if (other->ret >= time || !other->before(call)) return false;
              const Cells found = seen(*other);
-             return found.contains(cell) && found.at(cell) == value;
+             return found.contains(want.first) && found.at(want.first) == want.second &&
+                    std::ranges::all_of(writers, is_alone);
            });
   }
 
