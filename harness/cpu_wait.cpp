@@ -8,8 +8,10 @@ namespace {
 // The threads of a server that gets much of a processor mostly wait for each other.
 bool shows_starvation(const CpuWait& wait) {
   if (wait.node.empty()) return wait.mean >= overload_wait;
-  const Nanos half = (wait.to - wait.from) / 2;
-  return wait.waited >= half && wait.ran < half;
+  const Nanos length = wait.to - wait.from;
+  // Work that passes through other processes, such as the disk's, waits there too.
+  const bool crawls = wait.waited >= length / 5 && wait.waited >= 8 * wait.ran;
+  return wait.ran < length / 2 && (crawls || wait.waited >= length / 2);
 }
 
 }  // namespace

@@ -42,6 +42,9 @@ TEST(CpuWait, AServerIsStarvedIfItWaitsMuchAndRunsLittle) {
   EXPECT_FALSE(was_starved(of_n2(6s, 1s), "n1", 0s, 10s));
   EXPECT_FALSE(was_starved(of_n2(6s, 1s), "n2", 0s, 20s)) << "it had time enough after that";
   EXPECT_FALSE(was_starved(of_n2(1s, 1s), "n2", 0s, 10s));
+  EXPECT_TRUE(was_starved(of_n2(3s, 200ms), "n2", 0s, 10s));
+  EXPECT_FALSE(was_starved(of_n2(3s, 1s), "n2", 0s, 10s));
+  EXPECT_FALSE(was_starved(of_n2(1s, 10ms), "n2", 0s, 10s)) << "it had little to do";
   EXPECT_FALSE(was_starved(of_n2(21s, 7s), "n2", 0s, 10s)) << "its threads wait for each other";
   const CpuWait of_all{0s, 4s, overload_wait};
   EXPECT_TRUE(was_starved({of_all}, "n1", 0s, 7s));
