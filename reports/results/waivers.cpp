@@ -103,7 +103,7 @@ bool may_be_waived_in_full(const Results& results) {
 
 bool was_ended_by_known_issue(const Results& results) {
   const auto follows_from_end = [&](const Verdict& it) {
-    if (it.checker == completion_checker) return it.cause.ends_with(ended_by_finding);
+    if (it.checker == completion_checker) return it.cause.find(ended_by_finding) != Cause::npos;
     return it.cause.empty() || it.cause.is(cause_code::no_final_reads) ||
            it.cause.is(cause_code::vacuous) || it.cause.is(not_shown_code);
   };

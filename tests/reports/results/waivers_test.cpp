@@ -2,9 +2,11 @@
 
 #include <gtest/gtest.h>
 
+#include "checkers/oracles/oracle.h"
 #include "checkers/ruling/rules.h"
 #include "checkers/ruling/verdict_of.h"
 #include "harness/util/excerpt.h"
+#include "harness/util/exit_codes.h"
 #include "harness/util/lasting_pattern.h"
 #include "reports/results/defects.h"
 #include "reports/results/headline.h"
@@ -199,6 +201,23 @@ TEST(Waivers, OneThatMatchesTwoDefectsIsNamedOnce) {
   EXPECT_EQ(waived_sentences(results),
             (std::vector<std::string>{"Waived as known (DB-1): n1 said so.",
                                       "results.json has 1 more waived finding."}));
+}
+
+TEST(Waivers, AKnownIssueExplainsOnlyTheEarlyEndThatItCaused) {
+  const auto explains = [](const std::string& why, const std::string& waived_words) {
+    Results results = with_two_panics();
+    results.known_issues.push_back({.fingerprint = "*", .reason = "DB-1", .text = waived_words});
+    rule_findings(results);
+    results.exit_code = exit_unknown;
+    results.cause = {cause_code::incomplete_run, why + "; the last event is at 5 s of 40 s"};
+    results.verdicts.push_back({.checker = std::string(completion_checker),
+                                .outcome = Outcome::unknown,
+                                .cause = results.cause});
+    return was_ended_by_known_issue(results);
+  };
+  EXPECT_TRUE(explains(std::string(ended_by_finding), "panic"));
+  EXPECT_FALSE(explains(std::string(ended_by_finding), "lease"));
+  EXPECT_FALSE(explains("it was interrupted", "panic"));
 }
 
 TEST(Waivers, ARunIsWaivedOnlyWithAllItsFindings) {
