@@ -148,7 +148,8 @@ class ExamPlanner {
     ExamPlan::Entry entry{.result = {.name = experiment.name, .claims = experiment.claims},
                           .is_for_each_group = experiment.each == "leader" && has_groups(system_)};
     if (is_for_system(experiment)) entry.targets = targets_of(experiment);
-    if (is_small && options_.schedule.empty()) entry.times = experiment.times_in_small_cluster;
+    if (options_.schedule.empty())
+      entry.times = std::max(experiment.times, is_small ? experiment.times_in_small_cluster : 1);
     entry.result.cases = entry.targets.size();
     return entry;
   }

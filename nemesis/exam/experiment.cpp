@@ -31,6 +31,7 @@ Experiment read_experiment(const std::string& name) {
           .needs = texts_in(table["needs"]),
           .unless = table["unless"].value_or(std::string()),
           .each = table["each"].value_or(std::string()),
+          .times = table["times"].value_or(1),
           .times_in_small_cluster = table["times-in-small-cluster"].value_or(1),
           .is_quick = table["quick"].value_or(false),
           .observed = {texts_in(observed["effect"]), texts_in(observed["until"]),

@@ -19,6 +19,7 @@ struct Experiment {
   // "leader", "minority", "other-role" or "role-leader": it is played once for each, as the target
   // of its first step.
   std::string each{};
+  int times = 1;
   int times_in_small_cluster = 1;  // With fewer than five nodes it must win a race.
   bool is_quick = false;           // A short run or a search plays it before the others.
 
