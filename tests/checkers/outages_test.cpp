@@ -84,8 +84,8 @@ SimulatedStore few_values_in_a_register() {
 
 // One call in 100 is slow, and the timeouts have taken effect long after their invocation.
 std::vector<testing::Called> with_outages(const SimulatedStore& store) {
-  std::vector<testing::Called> calls = testing::simulated_calls(store, false, 1);
-  Rng rng(2);  // The seeds are fixed, since a heuristic may give up on others.
+  std::vector<testing::Called> calls = testing::simulated_calls(store, false);
+  Rng rng(testing::property_seed(2));
   for (testing::Called& call : calls) {
     const bool is_slow = call.end == Kind::ok && rng.chance(0.01);
     if (is_slow || call.end == Kind::info) call.from -= rng.between(0, 5000);
