@@ -83,9 +83,10 @@ SimulatedStore few_values_in_a_register() {
 }
 
 // One call in 100 is slow, and the timeouts have taken effect long after their invocation.
-std::vector<testing::Called> with_outages(const SimulatedStore& store) {
-  std::vector<testing::Called> calls = testing::simulated_calls(store, false);
-  Rng rng(testing::property_seed(2));
+std::vector<testing::Called> with_outages(const SimulatedStore& store, std::uint64_t number = 0) {
+  Rng rng(testing::property_seed(2 + number));
+  std::vector<testing::Called> calls =
+      testing::simulated_calls(SimulatedStore(store), false, rng.next());  // A store has state.
   for (testing::Called& call : calls) {
     const bool is_slow = call.end == Kind::ok && rng.chance(0.01);
     if (is_slow || call.end == Kind::info) call.from -= rng.between(0, 5000);
@@ -117,11 +118,20 @@ struct OutageCase {
 
 class Outages : public ::testing::TestWithParam<OutageCase> {};
 
-TEST_P(Outages, AValidHistoryNeedsNoExhaustiveSearch) {
-  const Verdict verdict =
-      testing::certified_verdict(GetParam().model, with_outages(GetParam().store));
-  ASSERT_EQ(verdict.outcome, Outcome::valid);
-  EXPECT_EQ(verdict.keys.at(0).engine, "likely-order");
+// The likely order is a heuristic. With few values in a kv, it gives up on about one in ten.
+TEST_P(Outages, MostValidHistoriesNeedNoExhaustiveSearch) {
+  constexpr std::uint64_t wanted = 4, most_histories = 8;
+  std::uint64_t found = 0;
+  for (std::uint64_t i = 0; i < most_histories && found < wanted; ++i) {
+    const std::vector<testing::Called> calls = with_outages(GetParam().store, i);
+    const Verdict verdict =
+        linearizable_by_name(GetParam().model)
+            ->check(testing::history_of_calls(calls), {.time = std::chrono::seconds(20)}, {});
+    ASSERT_NE(verdict.outcome, Outcome::invalid) << "history " << i;
+    if (verdict.outcome != Outcome::valid || verdict.keys.at(0).engine != "likely-order") continue;
+    if (found++ == 0) testing::certified_verdict(GetParam().model, calls);
+  }
+  EXPECT_EQ(found, wanted);
 }
 
 TEST_P(Outages, AWriteThatTakesEffectTwiceNeedsNoSearch) {

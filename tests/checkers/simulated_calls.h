@@ -32,8 +32,9 @@ inline Called responded(std::string f, Value argument, Value response) {
 }
 
 // About eight calls are open at a time, and one in thirty times out.
-inline std::vector<Called> simulated_calls(const SimulatedStore& store, bool defect) {
-  Rng rng(property_seed(1));
+inline std::vector<Called> simulated_calls(const SimulatedStore& store, bool defect,
+                                           std::uint64_t seed = property_seed(1)) {
+  Rng rng(seed);
   std::vector<Called> calls;
   for (std::int64_t step = 0; step < long_length; ++step) {
     const bool is_calm = step < 100 || std::abs(step - defect_at) < 100 || step + 1 == long_length;
