@@ -51,9 +51,16 @@ bool repeats_words(const RuledFinding& one, const RuledFinding& other) {
   return logged != said && text_pattern(text) == text_pattern("panic: " + logged);
 }
 
+// Where a long quote is cut depends on the paths in it, and so on the run's folder.
+bool is_cut_from(const std::string& cut, const std::string& whole) {
+  constexpr std::size_t shortest_cut_quote = 200;
+  return cut.size() >= shortest_cut_quote && text_pattern(whole).starts_with(text_pattern(cut));
+}
+
 bool say_the_same(const RuledFinding& one, const RuledFinding& other) {
-  return have_same_words(text_pattern(one.signature.text), text_pattern(other.signature.text)) ||
-         repeats_words(one, other) || repeats_words(other, one);
+  const std::string &ours = one.signature.text, &theirs = other.signature.text;
+  return have_same_words(text_pattern(ours), text_pattern(theirs)) || is_cut_from(ours, theirs) ||
+         is_cut_from(theirs, ours) || repeats_words(one, other) || repeats_words(other, one);
 }
 
 // Within one run.

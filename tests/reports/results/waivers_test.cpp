@@ -194,6 +194,17 @@ TEST(Waivers, KnowWhichCannotBeAboutTheHistory) {
   EXPECT_FALSE(may("my:register:-:crashed:-"));
 }
 
+TEST(Defects, AQuoteThatALongerPathHasCutIsTheSameMessage) {
+  const auto saying = [](std::size_t folder, const std::string& end) {
+    return RuledFinding{
+        .checker = "crash-states",
+        .signature = {.text = "cannot load /" + std::string(folder, 'x') + "/key " + end}};
+  };
+  EXPECT_TRUE(may_be_one_defect(saying(5, "from the store"), saying(250, "fro")));
+  EXPECT_FALSE(may_be_one_defect(saying(5, "from the store"), saying(250, "into")));
+  EXPECT_FALSE(may_be_one_defect(saying(5, "from the store"), saying(5, "from")));
+}
+
 TEST(Waivers, OneThatMatchesTwoDefectsIsNamedOnce) {
   Results results = with_two_panics();
   results.known_issues.push_back({.fingerprint = "*", .reason = "DB-1"});
